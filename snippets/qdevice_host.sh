@@ -106,7 +106,7 @@ main() {
     else
         status=1
         check "all nodes of $cluster are connected" "some nodes of $cluster are not connected" \
-            'To list the connected nodes: corosync-qnetd-tool -l. On a missing node, see: journalctl -b -u corosync-qdevice. Check that no firewall blocks TCP port 5403.' are_connected
+            'To list the connected nodes: corosync-qnetd-tool -l. On a missing node, see: journalctl -b -u corosync-qdevice. Check that no firewall blocks TCP port 5403. If this host was reinstalled, set the QDevice up again: see docs/repairs.md.' are_connected
         check "the QDevice votes for $cluster" "the QDevice does not vote for $cluster" \
             'To see whether it is set up, run on a node: pvecm status' is_voting
     fi

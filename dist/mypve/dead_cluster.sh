@@ -47,6 +47,42 @@ answers() {
     ping -c 1 -W 2 "$1" >/dev/null 2>&1 || ssh-keyscan -T 3 "$1" 2>/dev/null | grep -q .
 }
 
+# run_at_address NODE ADDRESS COMMAND...: runs the command there. Returns 255 if the login fails.
+run_at_address() {
+    login_name=$1 login_address=$2
+    shift 2
+    # From pve-cluster 8.0.6 on Proxmox VE keeps the host keys there.
+    known=/etc/pve/nodes/$login_name/ssh_known_hosts
+    [ -r "$known" ] || known=/root/.ssh/known_hosts
+    ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=$login_name" -o "UserKnownHostsFile=$known" \
+        "root@$login_address" "$@" 2>/dev/null
+}
+
+# run_on_node NODE COMMAND...: runs the command on any described node. Returns 255 if no address allows a login.
+run_on_node() {
+    asked_node=$1
+    shift
+    if [ "$asked_node" = "$here" ]; then
+        "$@" 2>/dev/null
+        return
+    fi
+    for asked_address in $(say "$nodes" | tr ' ' '\n' | sed -n "s/^$asked_node=//p" | tr , ' '); do
+        run_at_address "$asked_node" "$asked_address" "$@"
+        asked_status=$?
+        [ "$asked_status" = 255 ] || return "$asked_status"
+    done
+    return 255
+}
+
+# list_stopped_services NODE: prints the cluster services that do not run there, each after a space. systemctl is asked
+# for one unit at a time, because it succeeds if any of several is active. It exits with 3 for an inactive one.
+list_stopped_services() {
+    for service in corosync pve-cluster; do
+        run_on_node "$1" systemctl is-active "$service" >/dev/null
+        [ "$?" != 3 ] || printf ' %s' "$service"
+    done
+}
+
 # get_node_state NODE=ADDRESS,...: prints "quorum", "on", "unknown" or "off". A node is off if none of its addresses
 # responds, and its state is unknown if it responds but the login fails.
 get_node_state() {
@@ -54,12 +90,8 @@ get_node_state() {
     for address in $(say "${1#*=}" | tr , ' '); do
         answers "$address" || continue
         node_state=unknown
-        # From pve-cluster 8.0.6 on Proxmox VE keeps the host keys there.
-        known=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
-        [ -r "$known" ] || known=/root/.ssh/known_hosts
         # cat exits with 1 if that node has no /etc/pve.
-        view=$(ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=${1%%=*}" -o "UserKnownHostsFile=$known" \
-            "root@$address" cat /etc/pve/.members 2>/dev/null) || [ "$?" = 1 ] || continue
+        view=$(run_at_address "${1%%=*}" "$address" cat /etc/pve/.members) || [ "$?" = 1 ] || continue
         if is_quorate_view "$(say "$view" | parse_members)"; then say quorum; else say on; fi
         return 0
     done
@@ -91,12 +123,34 @@ advise_new_database() {
         "  systemctl stop pve-cluster; mv $database* /root/; systemctl start pve-cluster"
 }
 
+# advise_on_stopped_services NODE...: prints how to start the cluster services of these nodes. Fails if all of them run.
+advise_on_stopped_services() {
+    for examined_node in "$@"; do
+        stopped_services=$(list_stopped_services "$examined_node")
+        [ -n "$stopped_services" ] || continue
+        say "Not running on $examined_node:$stopped_services. Run there, to start the cluster services and see why they stopped:" \
+            '  systemctl start corosync pve-cluster; journalctl -b -u corosync -u pve-cluster'
+    done | grep .
+}
+
+# advise_on_isolation: prints why this node is not part of the cluster that works on $quorate, and the fix.
+advise_on_isolation() {
+    say "The cluster is working on$quorate, but without this node."
+    if ! is_intact "$database"; then
+        advise_new_database
+    elif ! advise_on_stopped_services "$here"; then
+        say 'It is cut off. Repair its network (corosync-cfgtool -s), then run here:' '  systemctl restart corosync pve-cluster'
+    fi
+    say "Never force quorum on this node: its guests may already be running on$quorate."
+}
+
 diagnose() {
     survey_nodes
     say "Node $here, cluster $cluster" "  up, with quorum:   ${quorate:- no other node}" "  up, no quorum:     ${on:- no other node}" \
         ${unknown:+"  up, login failed:  $unknown"} "  off or unreachable:${off:- none}" \
         "  votes:              $(get_votes total) of $(get_votes expected); needed: $(get_votes quorum)" \
         "  last local copy:    $(list_copies | tail -n 1 | grep . || say none)" ''
+    # shellcheck disable=SC2086 # $on is a list of names
     if has_quorum "$cluster"; then
         say "This node has quorum: the cluster is working.${off:+ Start the nodes that are off:$off.}"
         return 0
@@ -110,13 +164,11 @@ diagnose() {
         say "The cluster is working on$quorate, with a complete /etc/pve."
         advise_rejoin
     elif [ -n "$quorate" ]; then
-        say "The cluster is working on$quorate, but this node is cut off. Repair its network (corosync-cfgtool -s), then run here:" \
-            '  systemctl restart corosync pve-cluster' "Never force quorum on this node: its guests may already be running on$quorate."
-        is_intact "$database" || advise_new_database
+        advise_on_isolation
     elif ! is_intact "$database"; then
         say "$database is missing or damaged. Restore a copy: sh dead_cluster.sh restore"
-    elif ! systemctl is-active corosync pve-cluster >/dev/null 2>&1; then
-        say 'The cluster services are not running. Start them, and see why they stopped:' '  systemctl start corosync pve-cluster; journalctl -b -u corosync -u pve-cluster'
+    elif advise_on_stopped_services "$here" $on; then
+        [ -z "$off" ] || say "Also start the nodes that are off:$off."
     elif [ -n "$off" ]; then
         say "First start the nodes that are off:$off. Once enough are up, the cluster recovers automatically, and nothing is lost." \
             'Only if they cannot be started today, and you have verified that they are powered off:' "  sh dead_cluster.sh quorum$off"
@@ -244,6 +296,15 @@ warn_of_overwritten_disks() {
         "replication overwrites the newer data on its disks. To save that first, disable their jobs: pvesr list; pvesr disable JOB"
 }
 
+# describe_replicas VMID NODES: prints the age of the guest's replica on each of these nodes, and how to protect it.
+describe_replicas() {
+    for replica_node in $2; do
+        replica_time=$(run_on_node "$replica_node" timeout 60 zfs list -H -t snapshot -o name | get_replica_time "$1")
+        say "     $(format_replica_age "$1" "$replica_node" "$replica_time")"
+    done
+    say "     Before you restore a backup instead, protect the replica: $(format_replication_stop "$1")"
+}
+
 # take_guests NODE [ID...]: prints how each guest of the dead node can be recovered, and moves the named ones here.
 take_guests() {
     from=$1 released='' replicated=''
@@ -287,6 +348,7 @@ take_guests() {
         else
             say "$id  can start here$replica_note: sh dead_cluster.sh guests $from $id"
         fi
+        [ -z "$replicas" ] || describe_replicas "$id" "$replicas"
     done
     [ -z "$replicated" ] || warn_of_overwritten_disks
     [ -z "$released" ] || print_return_to_ha
@@ -392,14 +454,19 @@ refuse_other_copy() {
 }
 
 # refuse_other_installation NAME: refuses if guests would be lost that belong to another installation than the copy.
-# Each installation creates its own CA (gen_pveca_cert in PVE::Cluster::Setup).
+# Each installation creates its own CA (gen_pveca_cert in PVE::Cluster::Setup). A renewed certificate keeps its key.
 refuse_other_installation() {
     own_guests=$(list_guest_configs "$here")
     [ -n "$own_guests" ] && [ -e /etc/pve/pve-root-ca.pem ] || return 0
-    [ "$(cat /etc/pve/pve-root-ca.pem)" = "$(print_copied_file pve-root-ca.pem)" ] ||
+    [ "$(identify_ca "$(cat /etc/pve/pve-root-ca.pem)")" = "$(identify_ca "$(print_copied_file pve-root-ca.pem)")" ] ||
         refuse "this installation has guests, and the copy $1 is from another one." \
             'If this is the right machine, move these files to /root, and move them back after the restore:' \
             "$own_guests"
+}
+
+# identify_ca CERTIFICATE: prints its public key, or the whole text if openssl cannot read it.
+identify_ca() {
+    say "$1" | openssl x509 -noout -pubkey 2>/dev/null || say "$1"
 }
 
 # refuse_working_node NAME: refuses while the present /etc/pve is in use.
@@ -1035,6 +1102,55 @@ awk_obstacles='
     Key ~ /^(amd-sev|intel-tdx)$/ || Key == "vga" && get_property($0, "clipboard") == "vnc" { report_offline(Key) }
     END { if (is_replicated[GuestId] && !has_replica[GuestId, node]) report_offline("replication") }
 '
+
+# get_replica_time VMID <SNAPSHOTS: prints when the guest's disks were last replicated, in seconds since 1970; nothing
+# without a replica. The oldest disk counts. The names are those of replication_snapshot_name in PVE::ReplicationState.
+get_replica_time() {
+    awk -F @ -v guest="$1" '
+        $2 ~ ("^__replicate_" guest "-[0-9]+_[0-9]+__$") {
+            split($2, part, "_")
+            if (!($1 in newest) || part[5] + 0 > newest[$1] + 0) newest[$1] = part[5]
+        }
+        END {
+            for (disk in newest) if (oldest == "" || newest[disk] + 0 < oldest + 0) oldest = newest[disk]
+            if (oldest != "") print oldest
+        }'
+}
+
+# format_replica_age VMID NODE TIME: prints a sentence about the replica on NODE. TIME is from get_replica_time.
+format_replica_age() {
+    if [ -z "$3" ]; then
+        printf '%s' "No replication snapshot was found on $2, so the replica may be missing"
+    else
+        replica_minutes=$((($(date +%s) - $3) / 60))
+        if [ "$replica_minutes" -lt 120 ]; then
+            printf '%s' "The replica on $2 is $((replica_minutes > 0 ? replica_minutes : 0)) min old"
+        elif [ "$replica_minutes" -lt 2880 ]; then
+            printf '%s' "The replica on $2 is $((replica_minutes / 60)) hours old"
+        else
+            printf '%s' "The replica on $2 is $((replica_minutes / 1440)) days old"
+        fi
+    fi
+    if is_replication_disabled "$1" "$2"; then printf '%s' ', and its job is disabled'; fi
+    printf '.\n'
+}
+
+# is_replication_disabled VMID NODE: returns whether the job that replicates the guest to NODE is disabled.
+is_replication_disabled() {
+    read_sections /etc/pve/replication.cfg | awk -v guest="$1" -v node="$2" '
+        index($1, guest "-") != 1 { next }
+        $3 == "target" && $4 == node { job = $1 }
+        $3 == "disable" && $4 == 1 { is_disabled[$1] = 1 }
+        END { exit !(job in is_disabled) }'
+}
+
+# format_replication_stop VMID: prints the commands that disable the guest's jobs, on one line. After a restore from a
+# backup, a job would delete the replicas of disks that the guest no longer has (prepare_local_job in PVE::CLI::pvesr).
+format_replication_stop() {
+    read_replication_jobs | awk -v guest="$1" '
+        $2 == guest { commands = commands (commands == "" ? "" : "; ") "pvesr disable " $1 }
+        END { if (commands != "") print commands }'
+}
 
 # awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
 # is empty on a header. An option without a value is a boolean that is set, and an empty line ends a section

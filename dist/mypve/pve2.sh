@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d3409952b6fbdc1793ed661ac3069d70a231440f5d78d25f64b536544c0804ff'
+digest='d09ed24afc0b52ec65912fa6ddc602642aefee26e3bd8a73eccfeb463cd3f95e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3144,7 +3144,7 @@ is_api_port_rejected() {
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 2a843c23cd3f4daf376a081e6e45ec22738d9c9ed7ac944c7c553501b947ce87
+# CHAPTER orphaned-guests c779c5d67609cf73f8f955b46c5d0d29ccf23103e79546fc595891826016b45c
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -3199,7 +3199,7 @@ print_orphan_return() {
             return 0
         fi
     done
-    print_orphan_move "$1" "$node"
+    print_replica_advice "$1" | grep . || print_orphan_move "$1" "$node"
 }
 
 # print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
@@ -3216,6 +3216,56 @@ print_orphan_move() {
         orphan_move="$orphan_move. After that, to start it under HA: ha-manager set $orphan_resource --state started"
     fi
     printf '%s\n' "$orphan_move"
+}
+
+# --- A saved guest that is replicated, and whose disks were lost with this node's earlier installation
+
+# print_replica_advice FILE: prints how to recover the guest if it is replicated and has lost a disk; otherwise nothing.
+# A guest that moves to its replica reverses its job, which then overwrites the disks here.
+print_replica_advice() {
+    replicated_guest=$(basename "$1" .conf)
+    job_stop=$(format_replication_stop "$replicated_guest")
+    if [ -z "$job_stop" ]; then return 0; fi
+    own_volumes=$(list_migration_obstacles "$1" "$node" | awk '$1 == "local" { print $3 }')
+    lost_volumes=$(printf '%s\n' "$own_volumes" | select_lost_volumes)
+    if [ -z "$lost_volumes" ]; then return 0; fi
+
+    read -r replica_time replica_node <<END
+$(list_replica_times "$replicated_guest" | sort -n | tail -n 1)
+END
+    lost_names=$(printf '%s\n' "$lost_volumes" | paste -s -d ' ' -)
+    if [ -z "$replica_time" ]; then
+        printf '%s\n' "it has lost $lost_names, and no node that answers has a replica. Start the target of its replication job, and verify again. Before you restore a backup instead, run: $job_stop"
+        return 0
+    fi
+    replica_age=$(format_replica_age "$replicated_guest" "$replica_node" "$replica_time")
+    if [ "$lost_volumes" = "$own_volumes" ]; then
+        replica_move=$(print_orphan_move "$1" "$replica_node")
+        printf '%s\n' "move it to its replica, because its disks are lost. $replica_age Before you restore a backup instead, protect the replica with: $job_stop. For the move, $replica_move"
+    else
+        printf '%s\n' "it has lost $lost_names, but its other disks have survived. $replica_age A move to the replica would overwrite those disks, and a restore would delete the replica. See docs/cluster.md, and first run: $job_stop"
+    fi
+}
+
+# select_lost_volumes <VOLUMES: prints those that their storage does not have. One that cannot be listed is not lost.
+select_lost_volumes() {
+    while read -r own_volume; do
+        if [ -z "$own_volume" ]; then continue; fi
+        stored_volumes=$(timeout -k 10 60 pvesm list "${own_volume%%:*}" 2>/dev/null </dev/null) || continue
+        printf '%s\n' "$stored_volumes" | awk -v volume="$own_volume" '
+            $1 == volume { is_found = 1 }
+            END { if (!is_found) print volume }'
+    done
+}
+
+# list_replica_times VMID: prints "TIME NODE" for each other node that is up and has a replica of the guest.
+list_replica_times() {
+    for target_node in $(list_replication_targets "$1"); do
+        if [ "$target_node" = "$node" ] || ! is_up "$target_node"; then continue; fi
+        target_address=$(get_member_address "$target_node")
+        ssh_to "$target_node=$target_address" timeout 60 zfs list -H -t snapshot -o name 2>/dev/null |
+            get_replica_time "$1" | sed "s/\$/ $target_node/"
+    done
 }
 
 # ---------------------------------------------------------------------------
@@ -4668,6 +4718,111 @@ parse_link_states() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-list_migration_obstacles 23cb1baca622cfcc255dffc8f602e9bc601a134dac764047069c48b56125d375
+
+# list_migration_obstacles FILE NODE: prints what affects the move of the VM or container with this configuration file
+# to NODE, one line each:
+#   local KEY VOLUME      an attached disk is on a storage that is not shared with NODE
+#   unused KEY VOLUME     the same for an unused disk
+#   absent STORAGE        NODE does not have this storage, or it is disabled
+#   cd KEY SOURCE         a local ISO image or drive
+#   disk KEY PATH         a VM's raw disk that is not marked as shared
+#   bind KEY PATH         a container's bind or device mount point that is not marked as shared
+#   raw KEY PATH          a path that a container mounts through lxc.mount.entry; Proxmox VE does not check it
+#   device KEY SOURCE     a host device
+#   unmapped KEY MAPPING  the resource mapping has no entry for NODE
+#   clone KEY VOLUME      a linked clone on a local storage
+#   foreign KEY VOLUME    a local volume that belongs to another guest
+#   immobile KEY VOLUME   a local volume on a type of storage that Proxmox VE cannot migrate
+#   locked REASON         the guest is locked, for example by a backup
+#   snapshot NAME VOLUME  a snapshot that cannot be migrated
+#   offline REASON        a VM can be migrated only offline
+# The rules are those of PVE::QemuMigrate (prepare, scan_local_volumes), PVE::QemuMigrate::Helpers
+# (check_local_resources) and PVE::LXC::Migrate (prepare, phase1).
+list_migration_obstacles() {
+    {
+        read_guest_storages "$1" | sed 's/^/storage /'
+        read_replication_jobs | sed 's/^/replication /'
+        for mapping_kind in pci usb directory; do
+            read_sections "/etc/pve/mapping/$mapping_kind.cfg" | sed "s/^/$mapping_kind /"
+        done
+        print_guest_lines "$1"
+    } | awk -v node="$2" "$awk_properties"'
+        # The lines are "storage ID TYPE SHARED ENABLED NODES", "replication JOB VMID TARGET",
+        # "pci|usb|directory MAPPING TYPE KEY VALUE", and then the configuration of the guest.
+        $1 == "storage" {
+            type[$2] = $3
+            is_on_node = ($6 == "-" || index("," $6 ",", "," node ","))
+            if (!$5 || !is_on_node) absent[$2] = 1; else if ($4) shared[$2] = 1
+        }
+        $1 == "replication" { is_replicated[$3] = has_replica[$3, $4] = 1 }
+        $1 ~ /^(pci|usb|directory)$/ && $4 == "map" && get_property($5, "node") == node { mapped[$1, $2] = 1 }
+        $1 == "pci" && $4 == "live-migration-capable" && $5 == 1 { migrates_live[$1, $2] = 1 }
+    '"$awk_guests$awk_obstacles"
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-awk_obstacles 32d7d52190922b0ad437ad5cf018c01bea8601114c0c953565580f01b6c7519a
+
+# awk_obstacles: the rules of list_migration_obstacles for each option of the guest. Key is its name, $0 its value, and
+# Section its snapshot, or "-" for the current configuration.
+# shellcheck disable=SC2016 # awk text
+awk_obstacles='
+    function report(line) { if (!reported[line]++) print line }
+    function report_offline(reason) { if (GuestType != "lxc") report("offline " reason) }
+    function is_medium(volume) {
+        return volume == "cdrom" || get_property($0, "media") == "cdrom" && volume !~ /^\// && !is_cloudinit(volume)
+    }
+    function is_foreign(volume) {
+        if (!match(volume, /[:\/](vm|subvol|base|basevol)-[0-9]+-[^\/]*$/)) return 0
+        return substr(volume, RSTART) !~ ("^.[a-z]+-" GuestId "-")
+    }
+    function check_mapping(kind, name) {
+        if (!mapped[kind, name]) report("unmapped " Key " " name)
+        if (!migrates_live[kind, name]) report_offline(Key)
+    }
+    function check_volume(volume, storage) {
+        if (is_medium(volume)) {
+            report("cd " Key " " volume)
+        } else if (volume ~ /^\//) {
+            if (!is_true(get_property($0, "shared"))) report((GuestType == "lxc" ? "bind " : "disk ") Key " " volume)
+        } else {
+            report((Key ~ /^unused/ ? "unused " : "local ") Key " " volume)
+            if (is_foreign(volume)) report("foreign " Key " " volume)
+            if (type[storage] !~ /^(dir|btrfs|zfspool|lvm|lvmthin)?$/ && !absent[storage])
+                report("immobile " Key " " volume)
+            if (volume ~ /base(vol)?-[0-9]+-[^\/]*\//) report("clone " Key " " volume)
+        }
+    }
+    function check_snapshot(volume, storage) {
+        if (volume ~ /^\//) return
+        if (is_medium(volume) || type[storage] !~ /^(zfspool|btrfs)$/ && volume !~ /[.]qcow2$/)
+            report("snapshot " Section " " volume)
+        else if (!has_replica[GuestId, node]) report_offline("snapshots")
+    }
+
+    { source = get_source($0); storage = substr(source, 1, index(source, ":") - 1) }
+    (is_volume_key(Key) || Key == "vmstate") && absent[storage] && !is_medium(source) { report("absent " storage) }
+    Section ~ /^(PENDING$|pve:|special:)/ { next }
+    is_volume_key(Key) && source != "none" && !is_cloudinit(source) && !shared[storage] {
+        if (Section == "-") check_volume(source, storage); else check_snapshot(source, storage)
+    }
+    Section != "-" { next }
+    Key == "lock" { report("locked " $0) }
+    Key ~ /^(usb|hostpci)[0-9]+$/ && sub(/^mapping=/, "", source) {
+        check_mapping(Key ~ /^usb/ ? "usb" : "pci", source)
+        next
+    }
+    Key ~ /^virtiofs[0-9]+$/ { check_mapping("directory", source) }
+    Key ~ /^((usb|hostpci|serial|parallel|dev)[0-9]+|ivshmem)$/ && source !~ /^(spice|socket)$/ {
+        report("device " Key " " (source == "" ? $0 : source))
+    }
+    Key == "lxc.mount.entry" && /^\// { report("raw " Key " " $1) }
+    Key ~ /^(amd-sev|intel-tdx)$/ || Key == "vga" && get_property($0, "clipboard") == "vnc" { report_offline(Key) }
+    END { if (is_replicated[GuestId] && !has_replica[GuestId, node]) report_offline("replication") }
+'
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-list_transfer_networks 2473e05dcc421526bd343db983cfa3dc6c67b8ad815417dcd7b533fcf90b8145
 
 # list_transfer_networks: prints the networks that datacenter.cfg sets for migration and replication.
@@ -4806,6 +4961,67 @@ print_quorum_fix() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-get_replica_time 03f93100a19dbd592e0f0e3bb764b5c1e5b1ddda4c7d91026f41e7ef63bab999
+
+# get_replica_time VMID <SNAPSHOTS: prints when the guest's disks were last replicated, in seconds since 1970; nothing
+# without a replica. The oldest disk counts. The names are those of replication_snapshot_name in PVE::ReplicationState.
+get_replica_time() {
+    awk -F @ -v guest="$1" '
+        $2 ~ ("^__replicate_" guest "-[0-9]+_[0-9]+__$") {
+            split($2, part, "_")
+            if (!($1 in newest) || part[5] + 0 > newest[$1] + 0) newest[$1] = part[5]
+        }
+        END {
+            for (disk in newest) if (oldest == "" || newest[disk] + 0 < oldest + 0) oldest = newest[disk]
+            if (oldest != "") print oldest
+        }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-format_replica_age 8920717471141884cc7589808bc06c220903da0497772b3455f121b2c96e96f7
+
+# format_replica_age VMID NODE TIME: prints a sentence about the replica on NODE. TIME is from get_replica_time.
+format_replica_age() {
+    if [ -z "$3" ]; then
+        printf '%s' "No replication snapshot was found on $2, so the replica may be missing"
+    else
+        replica_minutes=$((($(date +%s) - $3) / 60))
+        if [ "$replica_minutes" -lt 120 ]; then
+            printf '%s' "The replica on $2 is $((replica_minutes > 0 ? replica_minutes : 0)) min old"
+        elif [ "$replica_minutes" -lt 2880 ]; then
+            printf '%s' "The replica on $2 is $((replica_minutes / 60)) hours old"
+        else
+            printf '%s' "The replica on $2 is $((replica_minutes / 1440)) days old"
+        fi
+    fi
+    if is_replication_disabled "$1" "$2"; then printf '%s' ', and its job is disabled'; fi
+    printf '.\n'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-is_replication_disabled a043310d91bf5b9bbf12d45016819762f182cfe43bf41268e4fb108f48d2ba3e
+
+# is_replication_disabled VMID NODE: returns whether the job that replicates the guest to NODE is disabled.
+is_replication_disabled() {
+    read_sections /etc/pve/replication.cfg | awk -v guest="$1" -v node="$2" '
+        index($1, guest "-") != 1 { next }
+        $3 == "target" && $4 == node { job = $1 }
+        $3 == "disable" && $4 == 1 { is_disabled[$1] = 1 }
+        END { exit !(job in is_disabled) }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-format_replication_stop 3509c3079c09311c17bd5ec9b5dbfcac13a8ed87d0a2235a554da79c82f14262
+
+# format_replication_stop VMID: prints the commands that disable the guest's jobs, on one line. After a restore from a
+# backup, a job would delete the replicas of disks that the guest no longer has (prepare_local_job in PVE::CLI::pvesr).
+format_replication_stop() {
+    read_replication_jobs | awk -v guest="$1" '
+        $2 == guest { commands = commands (commands == "" ? "" : "; ") "pvesr disable " $1 }
+        END { if (commands != "") print commands }'
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-read_sections 13558e9809009634baf8db69655a659fdbcdd9d3edfa20e29d2d9fb5320a77ed
 
 # read_sections FILE: prints "ID TYPE" for each section, followed by "ID TYPE KEY VALUE" for each of its options. A
@@ -4890,6 +5106,22 @@ read_guest_storages() {
 is_shared_by_api() {
     timeout 60 pvesh get "/storage/$1" --output-format json </dev/null 2>/dev/null |
         flatten_json | grep -q -x -E -e '/shared (1|true)'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-read_replication_jobs d9f86e084874ca7418b556697ef117ec7843b925d29c5132982973ea3eef3be4
+
+# read_replication_jobs: prints "JOB VMID TARGET" for each replication job (PVE::ReplicationConfig).
+read_replication_jobs() {
+    read_sections /etc/pve/replication.cfg | awk '$3 == "target" { print $1, substr($1, 1, index($1, "-") - 1), $4 }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_replication_targets 6c3997dbf5d986b401f7ec5a3708890ed2aa62a47172b8986a660ecef1e49e26
+
+# list_replication_targets VMID: prints the nodes that the guest's disks are replicated to.
+list_replication_targets() {
+    read_replication_jobs | awk -v guest="$1" '$2 == guest { print $3 }'
 }
 
 # ---------------------------------------------------------------------------

@@ -24,6 +24,7 @@ from pvegen.tables.install.answers import RootLogin, render_answer_file
 from pvegen.tables.install.crypt import hash_password, is_password_hash
 from pvegen.tables.install.derivation import (
     derive_installation,
+    has_data_disks,
     is_installation_described,
     is_positional_name,
     list_named_nics,
@@ -82,6 +83,7 @@ def write_answer_files(
     if not is_installation_described(view):
         raise _make_error("not_described", file=file)
     _check_positional_names(view, target)
+    _warn_of_unstable_disk_names(view)
 
     key_files = keys or [_find_default_public_key()]
     public_keys = [_read_public_key(path) for path in key_files]
@@ -131,6 +133,17 @@ def _check_positional_names(view: View, target: Target) -> None:
             may_collide.append(node.name)
     if may_collide:
         print(_format("name_collision", nodes=", ".join(may_collide)), file=sys.stderr)
+
+
+def _warn_of_unstable_disk_names(view: View) -> None:
+    """Warns of the nodes on which a kernel name such as sda may come to mean a data disk."""
+    endangered = []
+    for node in view.nodes:
+        uses_kernel_names = any("=" not in disk for disk in derive_installation(view, node).disks)
+        if uses_kernel_names and has_data_disks(view, node):
+            endangered.append(node.name)
+    if endangered:
+        print(_format("unstable_disk_names", nodes=", ".join(endangered)), file=sys.stderr)
 
 
 def _find_default_public_key() -> Path:

@@ -58,7 +58,7 @@ print_orphan_return() {
             return 0
         fi
     done
-    print_orphan_move "$1" "$node"
+    print_replica_advice "$1" | grep . || print_orphan_move "$1" "$node"
 }
 
 # print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.

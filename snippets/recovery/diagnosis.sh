@@ -6,6 +6,42 @@ answers() {
     ping -c 1 -W 2 "$1" >/dev/null 2>&1 || ssh-keyscan -T 3 "$1" 2>/dev/null | grep -q .
 }
 
+# run_at_address NODE ADDRESS COMMAND...: runs the command there. Returns 255 if the login fails.
+run_at_address() {
+    login_name=$1 login_address=$2
+    shift 2
+    # From pve-cluster 8.0.6 on Proxmox VE keeps the host keys there.
+    known=/etc/pve/nodes/$login_name/ssh_known_hosts
+    [ -r "$known" ] || known=/root/.ssh/known_hosts
+    ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=$login_name" -o "UserKnownHostsFile=$known" \
+        "root@$login_address" "$@" 2>/dev/null
+}
+
+# run_on_node NODE COMMAND...: runs the command on any described node. Returns 255 if no address allows a login.
+run_on_node() {
+    asked_node=$1
+    shift
+    if [ "$asked_node" = "$here" ]; then
+        "$@" 2>/dev/null
+        return
+    fi
+    for asked_address in $(say "$nodes" | tr ' ' '\n' | sed -n "s/^$asked_node=//p" | tr , ' '); do
+        run_at_address "$asked_node" "$asked_address" "$@"
+        asked_status=$?
+        [ "$asked_status" = 255 ] || return "$asked_status"
+    done
+    return 255
+}
+
+# list_stopped_services NODE: prints the cluster services that do not run there, each after a space. systemctl is asked
+# for one unit at a time, because it succeeds if any of several is active. It exits with 3 for an inactive one.
+list_stopped_services() {
+    for service in corosync pve-cluster; do
+        run_on_node "$1" systemctl is-active "$service" >/dev/null
+        [ "$?" != 3 ] || printf ' %s' "$service"
+    done
+}
+
 # get_node_state NODE=ADDRESS,...: prints "quorum", "on", "unknown" or "off". A node is off if none of its addresses
 # responds, and its state is unknown if it responds but the login fails.
 get_node_state() {
@@ -13,12 +49,8 @@ get_node_state() {
     for address in $(say "${1#*=}" | tr , ' '); do
         answers "$address" || continue
         node_state=unknown
-        # From pve-cluster 8.0.6 on Proxmox VE keeps the host keys there.
-        known=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
-        [ -r "$known" ] || known=/root/.ssh/known_hosts
         # cat exits with 1 if that node has no /etc/pve.
-        view=$(ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=${1%%=*}" -o "UserKnownHostsFile=$known" \
-            "root@$address" cat /etc/pve/.members 2>/dev/null) || [ "$?" = 1 ] || continue
+        view=$(run_at_address "${1%%=*}" "$address" cat /etc/pve/.members) || [ "$?" = 1 ] || continue
         if is_quorate_view "$(say "$view" | parse_members)"; then say quorum; else say on; fi
         return 0
     done
@@ -50,12 +82,34 @@ advise_new_database() {
         "  systemctl stop pve-cluster; mv $database* /root/; systemctl start pve-cluster"
 }
 
+# advise_on_stopped_services NODE...: prints how to start the cluster services of these nodes. Fails if all of them run.
+advise_on_stopped_services() {
+    for examined_node in "$@"; do
+        stopped_services=$(list_stopped_services "$examined_node")
+        [ -n "$stopped_services" ] || continue
+        say "Not running on $examined_node:$stopped_services. Run there, to start the cluster services and see why they stopped:" \
+            '  systemctl start corosync pve-cluster; journalctl -b -u corosync -u pve-cluster'
+    done | grep .
+}
+
+# advise_on_isolation: prints why this node is not part of the cluster that works on $quorate, and the fix.
+advise_on_isolation() {
+    say "The cluster is working on$quorate, but without this node."
+    if ! is_intact "$database"; then
+        advise_new_database
+    elif ! advise_on_stopped_services "$here"; then
+        say 'It is cut off. Repair its network (corosync-cfgtool -s), then run here:' '  systemctl restart corosync pve-cluster'
+    fi
+    say "Never force quorum on this node: its guests may already be running on$quorate."
+}
+
 diagnose() {
     survey_nodes
     say "Node $here, cluster $cluster" "  up, with quorum:   ${quorate:- no other node}" "  up, no quorum:     ${on:- no other node}" \
         ${unknown:+"  up, login failed:  $unknown"} "  off or unreachable:${off:- none}" \
         "  votes:              $(get_votes total) of $(get_votes expected); needed: $(get_votes quorum)" \
         "  last local copy:    $(list_copies | tail -n 1 | grep . || say none)" ''
+    # shellcheck disable=SC2086 # $on is a list of names
     if has_quorum "$cluster"; then
         say "This node has quorum: the cluster is working.${off:+ Start the nodes that are off:$off.}"
         return 0
@@ -69,13 +123,11 @@ diagnose() {
         say "The cluster is working on$quorate, with a complete /etc/pve."
         advise_rejoin
     elif [ -n "$quorate" ]; then
-        say "The cluster is working on$quorate, but this node is cut off. Repair its network (corosync-cfgtool -s), then run here:" \
-            '  systemctl restart corosync pve-cluster' "Never force quorum on this node: its guests may already be running on$quorate."
-        is_intact "$database" || advise_new_database
+        advise_on_isolation
     elif ! is_intact "$database"; then
         say "$database is missing or damaged. Restore a copy: sh dead_cluster.sh restore"
-    elif ! systemctl is-active corosync pve-cluster >/dev/null 2>&1; then
-        say 'The cluster services are not running. Start them, and see why they stopped:' '  systemctl start corosync pve-cluster; journalctl -b -u corosync -u pve-cluster'
+    elif advise_on_stopped_services "$here" $on; then
+        [ -z "$off" ] || say "Also start the nodes that are off:$off."
     elif [ -n "$off" ]; then
         say "First start the nodes that are off:$off. Once enough are up, the cluster recovers automatically, and nothing is lost." \
             'Only if they cannot be started today, and you have verified that they are powered off:' "  sh dead_cluster.sh quorum$off"

@@ -80,6 +80,15 @@ warn_of_overwritten_disks() {
         "replication overwrites the newer data on its disks. To save that first, disable their jobs: pvesr list; pvesr disable JOB"
 }
 
+# describe_replicas VMID NODES: prints the age of the guest's replica on each of these nodes, and how to protect it.
+describe_replicas() {
+    for replica_node in $2; do
+        replica_time=$(run_on_node "$replica_node" timeout 60 zfs list -H -t snapshot -o name | get_replica_time "$1")
+        say "     $(format_replica_age "$1" "$replica_node" "$replica_time")"
+    done
+    say "     Before you restore a backup instead, protect the replica: $(format_replication_stop "$1")"
+}
+
 # take_guests NODE [ID...]: prints how each guest of the dead node can be recovered, and moves the named ones here.
 take_guests() {
     from=$1 released='' replicated=''
@@ -123,6 +132,7 @@ take_guests() {
         else
             say "$id  can start here$replica_note: sh dead_cluster.sh guests $from $id"
         fi
+        [ -z "$replicas" ] || describe_replicas "$id" "$replicas"
     done
     [ -z "$replicated" ] || warn_of_overwritten_disks
     [ -z "$released" ] || print_return_to_ha

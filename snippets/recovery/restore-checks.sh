@@ -49,14 +49,19 @@ refuse_other_copy() {
 }
 
 # refuse_other_installation NAME: refuses if guests would be lost that belong to another installation than the copy.
-# Each installation creates its own CA (gen_pveca_cert in PVE::Cluster::Setup).
+# Each installation creates its own CA (gen_pveca_cert in PVE::Cluster::Setup). A renewed certificate keeps its key.
 refuse_other_installation() {
     own_guests=$(list_guest_configs "$here")
     [ -n "$own_guests" ] && [ -e /etc/pve/pve-root-ca.pem ] || return 0
-    [ "$(cat /etc/pve/pve-root-ca.pem)" = "$(print_copied_file pve-root-ca.pem)" ] ||
+    [ "$(identify_ca "$(cat /etc/pve/pve-root-ca.pem)")" = "$(identify_ca "$(print_copied_file pve-root-ca.pem)")" ] ||
         refuse "this installation has guests, and the copy $1 is from another one." \
             'If this is the right machine, move these files to /root, and move them back after the restore:' \
             "$own_guests"
+}
+
+# identify_ca CERTIFICATE: prints its public key, or the whole text if openssl cannot read it.
+identify_ca() {
+    say "$1" | openssl x509 -noout -pubkey 2>/dev/null || say "$1"
 }
 
 # refuse_working_node NAME: refuses while the present /etc/pve is in use.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9222797adb344e556ac034d07488d50ac427d9dea23fc0b6cdbdeb6b867013a5'
+digest='8cb4375ff5b01441f1cb8b77f27b62b38dc257d61d26ed759c8e8872b5930d59'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 2a843c23cd3f4daf376a081e6e45ec22738d9c9ed7ac944c7c553501b947ce87
+# CHAPTER orphaned-guests c779c5d67609cf73f8f955b46c5d0d29ccf23103e79546fc595891826016b45c
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -56,7 +56,7 @@ print_orphan_return() {
             return 0
         fi
     done
-    print_orphan_move "$1" "$node"
+    print_replica_advice "$1" | grep . || print_orphan_move "$1" "$node"
 }
 
 # print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
@@ -73,5 +73,55 @@ print_orphan_move() {
         orphan_move="$orphan_move. After that, to start it under HA: ha-manager set $orphan_resource --state started"
     fi
     printf '%s\n' "$orphan_move"
+}
+
+# --- A saved guest that is replicated, and whose disks were lost with this node's earlier installation
+
+# print_replica_advice FILE: prints how to recover the guest if it is replicated and has lost a disk; otherwise nothing.
+# A guest that moves to its replica reverses its job, which then overwrites the disks here.
+print_replica_advice() {
+    replicated_guest=$(basename "$1" .conf)
+    job_stop=$(format_replication_stop "$replicated_guest")
+    if [ -z "$job_stop" ]; then return 0; fi
+    own_volumes=$(list_migration_obstacles "$1" "$node" | awk '$1 == "local" { print $3 }')
+    lost_volumes=$(printf '%s\n' "$own_volumes" | select_lost_volumes)
+    if [ -z "$lost_volumes" ]; then return 0; fi
+
+    read -r replica_time replica_node <<END
+$(list_replica_times "$replicated_guest" | sort -n | tail -n 1)
+END
+    lost_names=$(printf '%s\n' "$lost_volumes" | paste -s -d ' ' -)
+    if [ -z "$replica_time" ]; then
+        printf '%s\n' "it has lost $lost_names, and no node that answers has a replica. Start the target of its replication job, and verify again. Before you restore a backup instead, run: $job_stop"
+        return 0
+    fi
+    replica_age=$(format_replica_age "$replicated_guest" "$replica_node" "$replica_time")
+    if [ "$lost_volumes" = "$own_volumes" ]; then
+        replica_move=$(print_orphan_move "$1" "$replica_node")
+        printf '%s\n' "move it to its replica, because its disks are lost. $replica_age Before you restore a backup instead, protect the replica with: $job_stop. For the move, $replica_move"
+    else
+        printf '%s\n' "it has lost $lost_names, but its other disks have survived. $replica_age A move to the replica would overwrite those disks, and a restore would delete the replica. See docs/cluster.md, and first run: $job_stop"
+    fi
+}
+
+# select_lost_volumes <VOLUMES: prints those that their storage does not have. One that cannot be listed is not lost.
+select_lost_volumes() {
+    while read -r own_volume; do
+        if [ -z "$own_volume" ]; then continue; fi
+        stored_volumes=$(timeout -k 10 60 pvesm list "${own_volume%%:*}" 2>/dev/null </dev/null) || continue
+        printf '%s\n' "$stored_volumes" | awk -v volume="$own_volume" '
+            $1 == volume { is_found = 1 }
+            END { if (!is_found) print volume }'
+    done
+}
+
+# list_replica_times VMID: prints "TIME NODE" for each other node that is up and has a replica of the guest.
+list_replica_times() {
+    for target_node in $(list_replication_targets "$1"); do
+        if [ "$target_node" = "$node" ] || ! is_up "$target_node"; then continue; fi
+        target_address=$(get_member_address "$target_node")
+        ssh_to "$target_node=$target_address" timeout 60 zfs list -H -t snapshot -o name 2>/dev/null |
+            get_replica_time "$1" | sed "s/\$/ $target_node/"
+    done
 }
 

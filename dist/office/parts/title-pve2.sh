@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ef972eaf3c3dff93b177bdfab90f7d2eb9424d8dec1e4aee0b3d2cc7e555d640'
+digest='196a21ec9b573d901f1df152af174a3282b21776fcfb203091db50412849cbe0'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

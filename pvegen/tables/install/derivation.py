@@ -82,6 +82,22 @@ def _get_install_value(view: View, node: NodeView, key: str) -> Any:
     return getattr(table, key) if table is not None else Install.KEYS[key].default
 
 
+def has_data_disks(view: View, node: NodeView) -> bool:
+    """Return whether the description gives the node disks or LUNs besides its system disks."""
+    own = node.node
+    if own.ceph_disks or own.osd or own.zfs or own.lvmthin or own.directory:
+        return True
+    for storage in view.description.storage:
+        if not storage.is_enabled_on(node.name):
+            continue
+        # The installer creates the volume group pve, or the pool rpool.
+        if storage.type in ("lvm", "lvmthin") and storage.vgname not in (None, "pve"):
+            return True
+        if storage.type == "zfspool" and (storage.pool or "rpool").partition("/")[0] != "rpool":
+            return True
+    return False
+
+
 def list_lower_interfaces(node: NodeView) -> list[Interface]:
     """Return the stack of interfaces that carries a node's main IP address, such as bridge, bond, first NIC.
 

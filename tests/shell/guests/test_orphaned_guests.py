@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
@@ -17,7 +18,10 @@ pytestmark = pytest.mark.not_quick
 SETUP = """
 line_break='
 ' call=verify phase=want log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0 changes_left=0
-timeout() { cat "$T/status"; }
+timeout() { case $* in *"pvesm list "*) cat "$T/volumes" ;; *) cat "$T/status" ;; esac; }
+is_up() { [ -e "$T/snapshots-$1" ]; }
+ssh_to() { cat "$T/snapshots-${1%=*}"; }
+date() { echo 1800000000; }
 subtest manager
 """
 GUEST = "scsi0: tank:vm-100-disk-0,size=8G\nide2: nas:iso/a.iso,media=cdrom\n"
@@ -74,6 +78,48 @@ def test_a_saved_guest_moves_back_once_its_storage_is_active(functions: str, tmp
     assert re.search(
         r"mv -n \S+ /etc/pve/nodes/pve1/qemu-server/\. .*: ha-manager set vm:100 --state started\n", output
     )
+
+
+DISKS = ("tank:vm-100-disk-0", "tank:vm-100-disk-1")
+MOVE = "mv -n /etc/pve/nodes/pve1-saved/qemu-server/100.conf /etc/pve/nodes/{}/qemu-server/"
+
+
+def advise_on_replicated_guest(functions: str, folder: Path, volumes: Sequence[str] | None, **ages: int) -> str:
+    """Returns the advice if the storage has these volumes, and these nodes have replicas that are so many hours old."""
+    files = {
+        "pve/nodes/pve1-saved/qemu-server/100.conf": f"scsi0: {DISKS[0]}\nscsi1: {DISKS[1]}\nscsi2: nas:100/a.raw\n",
+        "pve/storage.cfg": "zfspool: tank\n\tpool tank\n\nnfs: nas\n\tserver 10.0.0.9\n",
+        "pve/replication.cfg": "local: 100-0\n\ttarget pve2\n\nlocal: 100-1\n\ttarget pve3\n",
+        "status": "tank zfspool active 1\nnas nfs active 1\n",
+    }
+    if volumes is not None:
+        files["volumes"] = "Volid Format Type Size VMID\n" + "".join(f"{name} raw images 8 100\n" for name in volumes)
+    for name, hours in ages.items():
+        files[f"snapshots-{name}"] = f"tank/vm-100-disk-0@__replicate_100-0_{1800000000 - hours * 3600}__\n"
+    write_files(folder, files)
+    return verify(functions, folder, "pve1", "pve2", "pve3")
+
+
+@pytest.mark.parametrize("volumes", [DISKS, None], ids=["intact", "not listable"])
+def test_a_replicated_guest_returns_to_disks_that_are_not_known_to_be_lost(
+    functions: str, tmp_path: Path, volumes: Sequence[str] | None
+) -> None:
+    output = advise_on_replicated_guest(functions, tmp_path, volumes, pve2=3)
+    assert MOVE.format("pve1") in output and "replica" not in output
+
+
+def test_a_guest_whose_disks_are_lost_moves_to_its_newest_replica(functions: str, tmp_path: Path) -> None:
+    output = advise_on_replicated_guest(functions, tmp_path, ["tank:vm-100-disk-10"], pve2=30, pve3=3)
+    assert MOVE.format("pve3") in output and "The replica on pve3 is 3 hours old." in output
+    assert "pvesr disable 100-0; pvesr disable 100-1" in output
+
+
+@pytest.mark.parametrize(("volumes", "ages"), [(DISKS[:1], {"pve2": 3}), ((), {})], ids=["one lost", "no replica"])
+def test_a_guest_with_a_surviving_disk_or_without_a_replica_keeps_waiting(
+    functions: str, tmp_path: Path, volumes: Sequence[str], ages: dict[str, int]
+) -> None:
+    output = advise_on_replicated_guest(functions, tmp_path, volumes, **ages)
+    assert "mv " not in output and "pvesr disable 100-0" in output and DISKS[1] in output
 
 
 def test_the_saved_guest_of_another_node_is_left_to_that_node(functions: str, tmp_path: Path) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from pathlib import Path
 
 import pytest
@@ -20,7 +21,28 @@ def test_the_first_advice_is_to_start_the_nodes_that_are_off(node: MockNode) -> 
     status, output = node.run()
     assert status == 1 and "votes:              1 of 3; needed: 2" in output
     assert output.index("First start the nodes that are off: pve2 pve3") < output.index("quorum pve2 pve3")
-    assert node.read_calls("pvecm") + node.read_calls("systemctl") == "is-active corosync pve-cluster\n"
+    assert node.read_calls("pvecm") + node.read_calls("systemctl") == "is-active corosync\nis-active pve-cluster\n"
+
+
+@pytest.mark.parametrize("is_cluster_working", [True, False])
+@pytest.mark.parametrize("stopped", ["corosync", "pve-cluster", ""])
+def test_the_network_is_blamed_only_if_both_services_run(
+    node: MockNode, stopped: str, is_cluster_working: bool
+) -> None:
+    node.mock_other_nodes(off=[], quorate=is_cluster_working)
+    node.mock("systemctl", f'shift; for unit; do [ "$unit" = "{stopped}" ] || exit 0; done; exit 3')
+    status, output = node.run()
+    assert status == 1 and ("corosync-cfgtool" in output) == (not stopped)
+    assert (f"Not running on pve1: {stopped}." in output) == ("journalctl" in output) == bool(stopped)
+    assert ("Never force quorum" in output) == is_cluster_working
+
+
+def test_a_stopped_corosync_on_another_node_is_named(node: MockNode) -> None:
+    node.mock_other_nodes(off=["pve3"])
+    node.mock("ssh", f"case $* in *'is-active corosync') exit 3 ;; esac\n{(node.bin / 'ssh').read_text()}")
+    output = node.run()[1]
+    assert "Not running on pve2: corosync." in output and "nodes that are off: pve3" in output
+    assert "sh dead_cluster.sh quorum" not in output
 
 
 def test_a_node_isolated_from_a_working_cluster_is_refused_quorum(node: MockNode) -> None:
@@ -96,10 +118,13 @@ def test_guests_are_taken_over_only_if_their_disks_are_shared_or_replicated(node
     node.write("etc/pve/ha/resources.cfg", "vm: 103\n\tstate started\n")
     assert node.run("guests", "pve2")[0] == 78, "without quorum"
     node.set_quorate(1)
+    node.mock("zfs", f"echo tank/vm-104-disk-0@__replicate_104-0_{int(time.time()) - 3 * 3600}__")
     status, output = node.run("guests", "pve2", "100", "101")
     here = [path.name for path in (node.root / "etc/pve/nodes/pve1/qemu-server").iterdir()]
     assert (status, here) == (0, ["100.conf"]), output
-    lines = dict(line.split("  ", 1) for line in output.splitlines()[:6])
+    lines = dict(line.split("  ", 1) for line in output.splitlines() if line[:3].isdigit())
+    assert "The replica on pve1 is 3 hours old." in output and "No replication snapshot was found on pve3" in output
+    assert "pvesr disable 104-0" in output and "pvesr disable 105-0" in output
     assert lines["100"] == "is here now. Start it: qm start 100"
     assert lines["101"] == "its disks are not on this node: local:101/vm-101-disk-0.raw. It needs pve2, or a backup"
     assert lines["102"].startswith("can start here: ") and lines["103"].startswith("HA recovers")

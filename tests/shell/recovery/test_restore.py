@@ -335,6 +335,23 @@ def test_guests_are_replaced_only_on_the_installation_that_wrote_the_copy(single
     assert single.run("restore", DATE)[0] == 0
 
 
+def create_ca_certificate(key: Path, days: int) -> str:
+    """Returns a self-signed certificate. It creates the key if that is missing."""
+    if not key.exists():
+        subprocess.run(["openssl", "ecparam", "-name", "prime256v1", "-genkey", "-out", key], check=True)
+    command = ["openssl", "req", "-x509", "-key", str(key), "-subj", "/CN=Proxmox", "-days", str(days)]
+    return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+
+
+def test_a_renewed_ca_certificate_with_the_same_key_is_the_same_installation(single: MockNode, tmp_path: Path) -> None:
+    add_local_copy(single, more={"pve-root-ca.pem": create_ca_certificate(tmp_path / "own.key", 10).encode()})
+    single.write("etc/pve/nodes/pve1/qemu-server/200.conf", "name: mail\n")
+    single.write("etc/pve/pve-root-ca.pem", create_ca_certificate(tmp_path / "other.key", 10))
+    assert "qemu-server/200.conf" in refuse_restore(single)
+    single.write("etc/pve/pve-root-ca.pem", create_ca_certificate(tmp_path / "own.key", 20))
+    assert single.run("restore", DATE)[0] == 0
+
+
 def test_a_firewall_trial_is_left_out_and_other_records_return(single: MockNode) -> None:
     records = {"pvegen-firewall/": b"", "pvegen-firewall/pending": b"", "pvegen-described": b"user/anna@pve\n"}
     copy = add_local_copy(single, more=records)

@@ -111,7 +111,7 @@ def test_a_replicated_guest_waits_for_a_node_that_is_replaced(tmp_path: Path) ->
     assert pve.call("pve1", REMOVE_NODE, "anyway")[0] == 0
     wait, *comments, move, start = pve.call("pve1", "5")[1].splitlines()[2:]
     assert f"mv -n {guest} {pve.pve}/nodes/pve2-saved/qemu-server/ " in wait
-    assert "replication overwrites the disks" in comments[-1]
+    assert "replication overwrites the disks" in comments[-2] and "snapshot was found on pve3" in comments[-1]
     assert move == f"  #   mv -n {guest} {pve.pve}/nodes/pve3/qemu-server/"
     assert start == "  #   pvesh create /nodes/pve3/startall --vms 100"
     # HA moves a guest to its replica without asking.

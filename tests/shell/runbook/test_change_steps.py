@@ -129,10 +129,12 @@ def test_removing_a_dead_node_of_two_requires_it_to_be_off_and_recovers_its_gues
         "",
         f"mkdir -p {saved} && mv -n {machines}/100.conf {saved}/",
         "",
+        "",
         f"mv -n {machines}/101.conf {pve.pve}/nodes/pve1/qemu-server/",
         "",
     ]
     assert "# Guest 101 moves to its replica, and loses all changes" in out
+    assert "# No replication snapshot was found on pve1" in out
     for line in out.splitlines()[2:]:
         subprocess.run(["sh", "-c", line], check=True)
     # Proxmox VE is about to make the dead node the target.

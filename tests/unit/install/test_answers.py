@@ -18,6 +18,7 @@ from pvegen import targets
 from pvegen.describe.load import load_description_text
 from pvegen.main import run
 from pvegen.messages import errors
+from pvegen.messages.catalogue import format_message
 from pvegen.tables.install.answers import RootLogin, render_answer_file
 from pvegen.tables.install.crypt import hash_password, is_password_hash
 
@@ -183,6 +184,34 @@ def workstation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def run_answer(*arguments: str) -> int:
     return errors.run_with_error_handling(run, ["answer", *arguments])
+
+
+DATA_DISK = "/dev/disk/by-id/ata-ST4000NM0035_ZC1AB5JK"
+
+
+@pytest.mark.parametrize(
+    ("tables", "nodes"),
+    [
+        ("", ""),
+        (f'[[node.zfs]]\nname = "tank"\nraidlevel = "single"\ndevices = ["{DATA_DISK}"]', "pve3"),
+        (f'[[node.lvmthin]]\nname = "fast"\ndevice = "{DATA_DISK}"', "pve3"),
+        (f'[[node.directory]]\nname = "slow"\ndevice = "{DATA_DISK}"', "pve3"),
+        (f'[[node.osd]]\ndev = "{DATA_DISK}"\n[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve3"]', "pve3"),
+        ('[[storage]]\nid = "san"\ntype = "lvm"\nvgname = "san"\nshared = true', "pve2, pve3"),
+        ('[[storage]]\nid = "tank"\ntype = "zfspool"\npool = "tank/vm"\nnodes = ["pve1", "pve2"]', "pve2"),
+        ('[[storage]]\nid = "fast"\ntype = "zfspool"\npool = "rpool/data"', ""),
+        ('[[storage]]\nid = "thin"\ntype = "lvmthin"\nvgname = "pve"\nthinpool = "data"', ""),
+        ('[[storage]]\nid = "nas"\ntype = "nfs"\nserver = "10.0.0.9"\nexport = "/srv"', ""),
+    ],
+)
+def test_kernel_names_get_a_warning_only_beside_data_disks(
+    workstation: Path, capsys: pytest.CaptureFixture[str], tables: str, nodes: str
+) -> None:
+    """pve1 has a serial number, and the other nodes have sda and sdb."""
+    (workstation / "cluster.toml").write_text(f"{DESCRIPTION}{tables}\n", "utf-8")
+    assert run_answer("--password-hash", "hash") == 0
+    warnings = [line for line in capsys.readouterr().err.splitlines() if "such as sda" in line]
+    assert warnings == ([format_message("answer", "unstable_disk_names", nodes=nodes)] if nodes else [])
 
 
 def test_answer_files_are_readable_only_by_their_owner(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -37,6 +37,7 @@ print_recovery() {
         print_move "$1" "$host"
     elif [ -n "$replica_node" ] && [ -z "${3:-}" ]; then
         echo "# Guest $id moves to its replica, and loses all changes since the last replication."
+        print_replica_age "$id" "$replica_node"
         print_move "$1" "$replica_node"
     else
         saved=/etc/pve/nodes/$2-saved/$kind
@@ -82,7 +83,14 @@ format_guest_start() {
 print_replica_alternative() {
     echo "# If these disks are lost, or guest $id cannot wait, move it to its replica on $replica_node instead. It then loses all"
     echo "# changes since the last replication for good: once $2 has joined, replication overwrites the disks there."
+    print_replica_age "$id" "$replica_node"
     print_move "$1" "$replica_node" | merge_boot_starts | sed 's/^/#   /'
+}
+
+# print_replica_age VMID NODE: prints, as a comment, how old the guest's replica on the node is.
+print_replica_age() {
+    replica_time=$(on_node "$2" timeout 60 zfs list -H -t snapshot -o name 2>/dev/null | get_replica_time "$1")
+    echo "# $(format_replica_age "$1" "$2" "$replica_time")"
 }
 
 do_clean() {
