@@ -110,7 +110,7 @@ def test_the_diagnosis_names_the_first_thing_to_repair(shell: ShellRunner) -> No
     table = {
         "": Outcome(1, "", "cannot reach each other"),
         succeeding("has_quorum"): Outcome(0, "", "This node has quorum"),
-        failing("systemctl"): Outcome(1, "", "Not running on pve1: corosync pve-cluster"),
+        "systemctl() { return 3; }\n": Outcome(1, "", "Not running on pve1: corosync pve-cluster"),
         failing("sqlite3"): Outcome(1, "", "Restore a copy"),
         cut_off: Outcome(1),
         cut_off + failing("sqlite3"): Outcome(1, "", "To fetch a new one"),
