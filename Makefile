@@ -1,7 +1,7 @@
 # Shortcuts for the commands in the README and the docs. PYTEST=... selects another pytest.
 PYTEST = .venv/bin/pytest
 
-.PHONY: quick check check-core check-ci check-all coverage snapshot bench properties nodes sites check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
+.PHONY: quick check check-core check-ci check-all coverage mutants snapshot bench properties nodes sites check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
 	lab-shell lab-cut lab-plug lab-unplug lab-put lab-get lab-install lab-rehearse release-check
 
 # The tiers of tests/tiers.py. All but quick need root on Debian 12, and .ci/install.
@@ -31,6 +31,13 @@ check-all: quick
 CODE = all
 coverage:
 	@PYTHONPATH=tests:. $(dir $(PYTEST))python -m code_coverage --subject "$(SUBJECT)" --code "$(CODE)" --tests="$(TESTS)"
+
+# Plants one bug at a time, and lists those that the nearest tests miss (docs/development/README.md). It needs root.
+# SINCE=COMMIT, SUBJECT=firewall and FILES=PATH select the code. COUNT=40 SEED=1 draws a sample.
+SANDBOX = yes
+mutants:
+	@PYTHONPATH=tests:. $(dir $(PYTEST))python -m mutants --since "$(SINCE)" --subject "$(SUBJECT)" --files "$(FILES)" --tests "$(TESTS)" \
+		--sandbox "$(SANDBOX)" --jobs $(JOBS) --seed $(SEED) $(if $(filter command,$(origin COUNT)),--count $(COUNT))
 
 # Another target in a temporary clone of a commit, so that you can go on editing: make snapshot COMMIT=main TARGET=check-ci.
 COMMIT = HEAD
