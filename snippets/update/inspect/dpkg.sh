@@ -90,6 +90,11 @@ get_major_version() {
     dpkg-query -W -f '${Version}\n' pve-manager | sed 's/[.].*//'
 }
 
+# query_manager_package NODE: prints a line with the version of pve-manager there.
+query_manager_package() {
+    on_node "$1" dpkg-query -W pve-manager
+}
+
 # is_partly_installed: whether a package is half installed or configured, awaits triggers, or must be reinstalled.
 is_partly_installed() {
     dpkg-query -W -f '${db:Status-Abbrev}\n' | grep -q -e '^.[HUFWt]' -e R

@@ -1,8 +1,9 @@
 {!# An example line of a plan is "qm 100 migrate pve2,pve3 live migration to pve2". An obstacle is a reason why a
     guest cannot move to a node. $here is this node. $off is "yes" with "guests off", which shuts all guests down. #!}
 # plan_guests: decides how each running guest leaves this node, before any of them moves.
-# It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, ha-request, shutdown, ha-shutdown or unknown.
-# With ha-migrate, HA's maintenance mode selects the target; with ha-request, this script names it. TOOL is qm or pct.
+# It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, ha-request, shutdown, ha-shutdown, blocked or
+# unknown. With ha-migrate, HA's maintenance mode selects the target; with ha-request, this script names it. A blocked
+# guest can migrate once one of its targets is updated. TOOL is qm or pct.
 # TARGETS is "-", or the possible nodes with commas. The functions below read $free_memory and $has_maintenance.
 plan_guests() {
     free_memory=$(list_free_memory)
@@ -11,11 +12,11 @@ plan_guests() {
     [ -n "$running" ] || return 0
     while read -r tool id memory; do
         obstacles=$(list_obstacles "$tool" "$id" "$memory" </dev/null | awk '!seen[$0]++')
-        targets=$(select_targets "$obstacles")
+        targets=$(select_targets "$(say "$obstacles" | sed 's/^< //')")
         if say "$obstacles" | grep -q '^? '; then
             say "$tool $id unknown - cannot be checked: $(say "$obstacles" | sed -n 's/^? //p')"
         elif [ -z "$targets" ]; then
-            plan_shutdown "$tool" "$id" "$obstacles"
+            plan_stay "$tool" "$id" "$obstacles"
         elif migration=$(select_migration_method "$tool" "$id" "$obstacles") && [ "$migration" = ha-migrate ]; then
             say "$tool $id ha-migrate - $(describe_migration "$tool") to a node that HA selects"
         else
@@ -36,7 +37,9 @@ select_migration_method() {
         say migrate
     elif [ -z "$3" ]; then
         say ha-migrate
-    elif [ -n "$(list_config_obstacles "$1" "$2")" ] || has_both_affinities "$1" "$2"; then
+    elif [ -n "$(list_config_obstacles "$1" "$2" && list_api_obstacles "$1" "$2")" ]; then
+        say ha-request
+    elif has_both_affinities "$1" "$2"; then
         say ha-request
     else
         say ha-migrate
@@ -47,7 +50,19 @@ describe_migration() {
     case $1 in qm) say 'live migration' ;; *) say 'restart migration' ;; esac
 }
 
-# plan_shutdown TOOL ID OBSTACLES: prints the plan's line for a guest that stays on this node.
+# plan_stay TOOL ID OBSTACLES: prints the plan's line for a guest that no node can take. An outdated node is no reason
+# for a shutdown.
+plan_stay() {
+    outdated_targets=$(select_targets "$3")
+    if [ -z "$outdated_targets" ]; then
+        plan_shutdown "$1" "$2" "$(say "$3" | sed '/^< /d')"
+        return
+    fi
+    version_reason=$(say "$3" | sed -n "s/^< \(${outdated_targets%%,*} \)/\1/p")
+    say "$1 $2 blocked $outdated_targets cannot migrate: $version_reason"
+}
+
+# plan_shutdown TOOL ID OBSTACLES
 plan_shutdown() {
     method=shutdown
     reasons=$(say "$3" | sed -n 's/^[*] //p' | grep . || say "$3")
@@ -71,7 +86,7 @@ select_targets() {
 }
 
 # list_obstacles TOOL ID MEMORY: prints "NODE REASON" for each node that cannot take the guest.
-# "*" stands for all nodes, and "?" precedes an error.
+# "*" stands for all nodes, "?" precedes an error, and "<" an obstacle that an update of that node removes.
 list_obstacles() {
     if [ "$2" = '?' ]; then
         say "? \"$1 list\" fails"
@@ -82,6 +97,7 @@ list_obstacles() {
     else
         list_config_obstacles "$1" "$2"
         list_ha_obstacles "$1" "$2"
+        list_api_obstacles "$1" "$2"
         # HA selects the target itself, whatever memory it has.
         if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
             say "$free_memory" |
@@ -99,6 +115,22 @@ list_config_obstacles() {
     done | awk -v tool="$1" -v id="$2" -v is_ha="$(is_ha_guest "$2" && say 1)" '
 {% include 'update/inspect/obstacles.awk' %}
     '
+}
+
+# list_api_obstacles TOOL ID: prints the obstacles that only the migration precondition has. It reads
+# "/not_allowed_nodes/NODE/KIND/... VALUE". For containers, the first key has hyphens.
+list_api_obstacles() {
+    query_precondition "$1" "$2" 2>/dev/null | awk -v here="$here" '
+        split($1, path, "/") < 4 || path[2] !~ /^not.allowed.nodes$/ || path[3] "" == here { next }
+        { node = path[3]; kind = path[4] }
+        # list_config_obstacles and list_ha_obstacles judge these.
+        kind ~ /^(unavailable.storages|unavailable.resources|blocking.ha.resources)$/ { next }
+        # An older node would drop the uid of the guest (node_identity_unsupported in PVE::GuestIdentity).
+        kind == "guest-identity-unsupported" {
+            if (path[5] == "required-version") print "<", node, "needs Proxmox VE " $2 " or later for this guest"
+            next
+        }
+        { print node, "is ruled out by Proxmox VE (" kind ")" }'
 }
 
 {!# awk reads lines "/ROW/KEY VALUE", such as "/3/maxmem 8589934592". Each row is one resource of the cluster. #!}
@@ -137,6 +169,9 @@ require_checked_plan() {
     if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then
         refuse 'some guests cannot be checked. See the errors above.'
     fi
+    blocking_nodes=$(say "$1" | sed -n 's/^[a-z]* [0-9]* blocked \([^ ,]*\).*/\1/p' | sort -u | join_lines ', ')
+    [ -z "$blocking_nodes" ] ||
+        refuse "some guests cannot migrate to an older version of Proxmox VE. Update $blocking_nodes first."
 }
 
 # confirm_plan PLAN WARNINGS: shows both, and asks once if this script has to stop a guest, or a warning is new.

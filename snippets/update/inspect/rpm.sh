@@ -24,6 +24,11 @@ get_major_version() {
     rpm -q --qf '%{VERSION}\n' pve-manager | sed 's/[.].*//'
 }
 
+# query_manager_package NODE: prints a line with the version of pve-manager there.
+query_manager_package() {
+    on_node "$1" rpm -q pve-manager
+}
+
 is_partly_installed() {
     rpm -q rpm >/dev/null || return 0
     list_duplicate_packages | grep -q .

@@ -74,7 +74,9 @@ survey_nodes() {
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
         if [ "$node_action" != - ]; then
             node_rank=$(rank_node "$node" "$node_action" "$node_kind")
-            # Within a rank, the medium stays where it is, and the node that runs all_nodes.sh follows the others.
+            # Within a rank, older nodes come first, because they may be unable to take the guests of newer ones.
+            node_rank=$node_rank.$(query_sortable_version "$node" "$node_action")
+            # Then the medium stays where it is, and the node that runs all_nodes.sh follows the others.
             case $node_action:$node in
                 "mount:$here") node_rank=$node_rank.1 ;;
                 mount:*) node_rank=$node_rank.2 ;;
@@ -115,6 +117,17 @@ rank_node() {
             *) say 3 ;;
         esac
     fi
+}
+
+# query_sortable_version NODE ACTION: prints the node's version of pve-manager with a fixed width, such as 000900020011.
+# An unknown version sorts last.
+query_sortable_version() {
+    { [ "$2" = '?' ] || query_manager_package "$1" </dev/null 2>/dev/null; } | awk '
+        match($0, /[0-9]+[.][0-9]+[.-][0-9]+/) { version = substr($0, RSTART, RLENGTH) }
+        END {
+            if (!split(version, part, /[.-]/)) part[1] = 9999
+            printf "%04d%04d%04d\n", part[1], part[2], part[3]
+        }'
 }
 
 # print_node_state NODE TEXT: prints the node's row of the survey.
