@@ -89,13 +89,25 @@ need_safe_network_change() {
         [ "$call" = rollback ] || printf '%s\n' "$network_state" | sed 's/^/described /'
         print_running_state | sed 's/^/running /'
     } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_conflicts")
-    [ -z "$conflicts" ] || need_failed {{ fault("net.rivals") }} {{ m("net.rivals_do", lines=v("$conflicts")) }}
+    [ -z "$conflicts" ] || report_rivals "$conflicts"
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         need {{ check("switch.no_file") }} {{ m("switch.no_file_do") }} test -f "$script_file"
     fi
     guests=$(print_affected_guests)
     if does_running_network_differ && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed {{ fault("net.guests", guests=v("$guests")) }} {{ m("net.guests_do", again=v("$again")) }}
+    fi
+}
+
+# report_rivals CONFLICTS: a VLAN with another name may have the node's only address, which must not be removed.
+report_rivals() {
+    read -r _ twin_name twin_parent twin_id <<END
+$(printf '%s\n' "$1" | grep '^twin ')
+END
+    if [ -n "$twin_name" ]; then
+        need_failed {{ fault("net.rivals") }} {{ m("net.twin_do", name=v("$twin_name"), parent=v("$twin_parent"), id=v("$twin_id")) }}
+    else
+        need_failed {{ fault("net.rivals") }} {{ m("net.rivals_do", lines=v("$1")) }}
     fi
 }
 

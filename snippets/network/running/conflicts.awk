@@ -1,5 +1,6 @@
 # Prints the running state of undescribed interfaces that conflicts with the
 # description: a described address, a second default route, or a described VLAN.
+# If one is a described VLAN under another name, it also prints "twin NAME PARENT ID".
 #
 # Variable Ours: the described interfaces.
 # Input: "described LINE" for each described state line, then "running LINE".
@@ -22,6 +23,8 @@ function check_running(item) {
     if (item["kind"] == "vlan" && hides_described_vlan(item)) print item["text"]
     if (has_word(Ours, item["interface"])) {
         if (item["kind"] == "address") IsOnOurs[item["address"]] = 1
+    } else if (item["kind"] == "vlan" && (item["key"], item["value"]) in DescribedVlan) {
+        print "twin", item["interface"], item["key"], item["value"]
     } else if (find_word_after(item["text"], "metric") + 0 > 0) {
         return    # a fallback, which does not compete
     } else if (item["kind"] == "address" && (item["address"] in Holder)) {

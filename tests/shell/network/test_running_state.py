@@ -141,6 +141,18 @@ def test_conflicts_with_undescribed_interfaces_are_reported(awk: str) -> None:
 
 
 @pytest.mark.parametrize("awk", AWKS)
+def test_the_installers_vlan_is_refused_with_the_keys_that_describe_it(awk: str) -> None:
+    lines = ["ip link add {} link vmbr0 type vlan id 5", "ip address add 10.0.0.5/24 dev {}"]
+    running, described = ([line.format(name) for line in lines] for name in ("vlan5", "vmbr0.5"))
+    (refusal,) = run_on_state(running, described, "need_safe_network_change", awk)
+    assert "net.rivals" in refusal and 'nic = "vlan5" and address_on = "nic"' in refusal
+    assert running[1] not in refusal
+    assert run_on_state(running, running, "network_interfaces=vlan5; need_safe_network_change", awk) == []
+    other_vlan = ["ip link add vlan6 link vmbr0 type vlan id 6", "ip link add vlan5 link eth1 type vlan id 5"]
+    assert run_on_state(other_vlan, described, "need_safe_network_change", awk) == []
+
+
+@pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize(
     ("running", "found"),
     [
