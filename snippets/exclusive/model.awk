@@ -28,8 +28,8 @@
 #   path, holder, role      the parts of a permission; holder is the name of an object
 #   user, group             the user of a token or membership, and the group of a membership
 #   options                 its present options, as lines "KEY VALUE"
-# Present[NAME, KEY] has the same options by their names in Proxmox VE, such as mountpoint, origin, path, pool,
-# propagate, realm, remove_job, storage, target, vgname, vmid, vms and vnet.
+# Present[NAME, KEY] has the same options by their names in Proxmox VE, such as mountpoint, network, origin, path,
+# pool, propagate, realm, remove_job, storage, target, vgname, vmid, vms and vnet.
 
 BEGIN { load_harmless_options(ENVIRON["declared"]) }
 

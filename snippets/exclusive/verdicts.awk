@@ -84,10 +84,13 @@ function link_permission(name,    path) {
         add_part(substr(path, 2), name)
 }
 
-# delete_pool in PVE::API2::Pool ignores the IDs of destroyed guests.
+# delete_pool in PVE::API2::Pool ignores the IDs of destroyed guests, but no network resource. That is
+# vnet/ZONE/VNET[/TAG], from Proxmox VE 9.3 on.
 function link_pool_members(pool,    ids, count, i) {
     count = split(Present[pool, "vms"], ids, /[,; ]+/)
     for (i = 1; i <= count; i++) if (ids[i] in GuestNode) add_external_user(pool, "guest/" ids[i])
+    count = split(Present[pool, "network"], ids, /[,; ]+/)
+    for (i = 1; i <= count; i++) if (ids[i] != "") add_external_user(pool, ids[i])
     count = split(Present[pool, "storage"], ids, /[,; ]+/)
     for (i = 1; i <= count; i++) Pools["storage/" ids[i]] = add_word(Pools["storage/" ids[i]], pool)
 }

@@ -23,7 +23,8 @@ print_object_values() {
         my $file = $files{$kind} || ($kind =~ /\.cfg|^cron/ ? $kind : "user.cfg");
         # The fields that follow "user:NAME:" and similar prefixes.
         my %fields = (user => [qw(enable expire firstname lastname email comment)], role => ["privs"],
-            token => [qw(expire privsep comment)], group => [qw(members comment)], pool => [qw(comment vms storage)]);
+            token => [qw(expire privsep comment)], group => [qw(members comment)],
+            pool => [qw(comment vms storage network)]);
         my @week = qw(mon tue wed thu fri sat sun);
         my ($path, $notes, $realm_with_mode, %groups) = ("", "", "");
 

@@ -142,6 +142,14 @@ def test_a_nested_pool_waits_for_a_permission_that_cannot_be_removed(cluster: Cl
 
 
 @pytest.mark.not_quick
+def test_a_pool_that_holds_a_vnet_stays(cluster: Cluster) -> None:
+    cluster.write({"user.cfg": "pool:a::::vnet/office/web/42,vnet/office/db:\npool:b:::::\n"})
+    assert list_verdicts(cluster.decide(["pool"])) == {
+        "pool/a": "in-use vnet/office/web/42 vnet/office/db",
+        "pool/b": "remove",
+    }
+
+
 def test_a_pool_that_stays_delays_no_revocation(cluster: Cluster) -> None:
     cluster.write({"user.cfg": POOLS.format(guests="101"), CT: ""})
     assert list_verdicts(cluster.decide([*ACCESS, "pool"])) == {
