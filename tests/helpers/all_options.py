@@ -1,8 +1,11 @@
-"""Tables that set every option of pvegen/pve/options.toml to its example, for each type that has it."""
+"""Tables that set every option of pvegen/pve/options.toml to its example, for each type that has it, except UNTESTED."""
 
 from __future__ import annotations
 
 from pvegen.pve.options import load_options
+
+UNTESTED = {"managed_multipath"}
+"""The keys of Proxmox VE 9.3. The lab has no root of that release, and the fixtures have no API schema of it."""
 
 # The keys that each type needs. Only the directory is enabled, so that no server or disk is required.
 STORAGES = {
@@ -28,7 +31,7 @@ REALMS = {
 
 
 def format_examples(kind: str, object_type: str = "") -> str:
-    options = load_options()[kind].items()
+    options = [(key, one) for key, one in load_options()[kind].items() if key not in UNTESTED]
     return "".join(f"{key} = {one.example}\n" for key, one in options if not one.types or object_type in one.types)
 
 

@@ -72,7 +72,7 @@ def test_all_options_are_applied_once_changed_and_imported() -> None:
         text = commented_toml.dump_commented_toml(data, notes)
         assert "S0VZ" not in text and text.count("encrypt = true") == 2
         lines = {line.partition(" = ")[0] for line in text.splitlines()}
-        assert {key for options in load_options().values() for key in options} - lines == set(), text
+        assert {key for options in load_options().values() for key in options} - lines == all_options.UNTESTED, text
         assert data["datacenter"]["consent_text"] == tomllib.loads(TABLES)["datacenter"]["consent_text"]
         nodes.rebuild(text)
         assert_nothing_to_do(nodes, "check", "verify")

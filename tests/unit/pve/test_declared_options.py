@@ -6,6 +6,7 @@ import tomllib
 
 import pytest
 from helpers import all_options, workstation
+from helpers.import_facts_support import extend_facts, import_as_toml
 from helpers.pve_values import load_view, plan_step_values
 
 from pvegen import targets
@@ -51,6 +52,13 @@ def list_errors(text: str) -> list[tuple[str, object]]:
 )
 def test_what_proxmox_would_reject_is_an_error_at_its_key(tables: str, code: str, key: str) -> None:
     assert list_errors(ON_ITS_OWN + tables) == [(code, key)]
+
+
+def test_managed_multipath_is_imported_and_needs_proxmox_ve_9() -> None:
+    options = ["iscsi: san", "portal 10.0.0.9", "target iqn.2004-05.org.example:disks", "managed-multipath 1"]
+    text = import_as_toml(extend_facts(*(f"storage {option}" for option in options)))
+    assert "\nmanaged_multipath = true\n" in text and list_errors(text) == []
+    assert list_errors(text.replace("pve-9", "pve-8")) == [("PVE606", "managed_multipath")]
 
 
 def test_an_option_is_an_error_on_a_target_that_lacks_it() -> None:
