@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8cb4375ff5b01441f1cb8b77f27b62b38dc257d61d26ed759c8e8872b5930d59'
+digest='fe6b2b39cd1cefb505a356c34675a15b2bf7e667b0cf4e4d61d8cac4da314077'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3888,7 +3888,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet 8b35385d524e3da94d8b9626439372df4a4f1b12453a0c487a0fff9be97cad67
+# RUNTIME 0.14.0 etcnet 29907b1dd62b6c1e304c2e7ec36093682ec1de426736efc60fa5154e6f5dc250
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12986,6 +12986,7 @@ awk_conflicts='
 # --- network/running/conflicts.awk
 # Prints the running state of undescribed interfaces that conflicts with the
 # description: a described address, a second default route, or a described VLAN.
+# If one is a described VLAN under another name, it also prints "twin NAME PARENT ID".
 #
 # Variable Ours: the described interfaces.
 # Input: "described LINE" for each described state line, then "running LINE".
@@ -13008,6 +13009,8 @@ function check_running(item) {
     if (item["kind"] == "vlan" && hides_described_vlan(item)) print item["text"]
     if (has_word(Ours, item["interface"])) {
         if (item["kind"] == "address") IsOnOurs[item["address"]] = 1
+    } else if (item["kind"] == "vlan" && (item["key"], item["value"]) in DescribedVlan) {
+        print "twin", item["interface"], item["key"], item["value"]
     } else if (find_word_after(item["text"], "metric") + 0 > 0) {
         return    # a fallback, which does not compete
     } else if (item["kind"] == "address" && (item["address"] in Holder)) {
@@ -13042,7 +13045,7 @@ need_safe_network_change() {
         [ "$call" = rollback ] || printf '%s\n' "$network_state" | sed 's/^/described /'
         print_running_state | sed 's/^/running /'
     } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_conflicts")
-    [ -z "$conflicts" ] || need_failed --fault 'net.rivals' 'an interface that is not in the description already has a described address, default route or VLAN' "$conflicts -- The node would have both. If the description is correct, remove these from the running network and from its configuration (on the console, if your session uses them), or give the other route a higher metric (ifupdown2: metric 100 next to gateway; etcnet: metric 100 in ipv4route). Then run the script again."
+    [ -z "$conflicts" ] || report_rivals "$conflicts"
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         need --fault 'switch.no_file' 'the network cannot be changed by a script that is read from a pipe' \
         'this script runs from a file' 'Save the script to a file, then run: sh FILE apply. A copy of that file applies the network, so that the change continues if your session drops.' test -f "$script_file"
@@ -13050,6 +13053,18 @@ need_safe_network_change() {
     guests=$(print_affected_guests)
     if does_running_network_differ && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed --fault "net.guests|guests=$guests" "the network change would disconnect guests: $guests" "The bridge goes down, and its guests are not reconnected. Migrate or shut down the guests first, or defer the change to the next boot: sh $again apply --activate reboot"
+    fi
+}
+
+# report_rivals CONFLICTS: a VLAN with another name may have the node's only address, which must not be removed.
+report_rivals() {
+    read -r _ twin_name twin_parent twin_id <<END
+$(printf '%s\n' "$1" | grep '^twin ')
+END
+    if [ -n "$twin_name" ]; then
+        need_failed --fault 'net.rivals' 'an interface that is not in the description already has a described address, default route or VLAN' "VLAN $twin_id of $twin_parent is called $twin_name on this node, and cannot have a second interface. Describe it in [[node.vlan]], with name = \"$twin_name\". If it has the node's address, replace address_vlan by nic = \"$twin_name\" and address_on = \"nic\", and describe its bridge in [[node.bridge]]. \`pvegen import\` writes these keys."
+    else
+        need_failed --fault 'net.rivals' 'an interface that is not in the description already has a described address, default route or VLAN' "$1 -- The node would have both. If the description is correct, remove these from the running network and from its configuration (on the console, if your session uses them), or give the other route a higher metric (ifupdown2: metric 100 next to gateway; etcnet: metric 100 in ipv4route). Then run the script again."
     fi
 }
 

@@ -2079,8 +2079,9 @@ verify_started_nodes() {
 }
 
 # plan_guests: decides how each running guest leaves this node, before any of them moves.
-# It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, ha-request, shutdown, ha-shutdown or unknown.
-# With ha-migrate, HA's maintenance mode selects the target; with ha-request, this script names it. TOOL is qm or pct.
+# It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, ha-request, shutdown, ha-shutdown, blocked or
+# unknown. With ha-migrate, HA's maintenance mode selects the target; with ha-request, this script names it. A blocked
+# guest can migrate once one of its targets is updated. TOOL is qm or pct.
 # TARGETS is "-", or the possible nodes with commas. The functions below read $free_memory and $has_maintenance.
 plan_guests() {
     free_memory=$(list_free_memory)
@@ -2089,11 +2090,11 @@ plan_guests() {
     [ -n "$running" ] || return 0
     while read -r tool id memory; do
         obstacles=$(list_obstacles "$tool" "$id" "$memory" </dev/null | awk '!seen[$0]++')
-        targets=$(select_targets "$obstacles")
+        targets=$(select_targets "$(say "$obstacles" | sed 's/^< //')")
         if say "$obstacles" | grep -q '^? '; then
             say "$tool $id unknown - cannot be checked: $(say "$obstacles" | sed -n 's/^? //p')"
         elif [ -z "$targets" ]; then
-            plan_shutdown "$tool" "$id" "$obstacles"
+            plan_stay "$tool" "$id" "$obstacles"
         elif migration=$(select_migration_method "$tool" "$id" "$obstacles") && [ "$migration" = ha-migrate ]; then
             say "$tool $id ha-migrate - $(describe_migration "$tool") to a node that HA selects"
         else
@@ -2114,7 +2115,9 @@ select_migration_method() {
         say migrate
     elif [ -z "$3" ]; then
         say ha-migrate
-    elif [ -n "$(list_config_obstacles "$1" "$2")" ] || has_both_affinities "$1" "$2"; then
+    elif [ -n "$(list_config_obstacles "$1" "$2" && list_api_obstacles "$1" "$2")" ]; then
+        say ha-request
+    elif has_both_affinities "$1" "$2"; then
         say ha-request
     else
         say ha-migrate
@@ -2125,7 +2128,19 @@ describe_migration() {
     case $1 in qm) say 'live migration' ;; *) say 'restart migration' ;; esac
 }
 
-# plan_shutdown TOOL ID OBSTACLES: prints the plan's line for a guest that stays on this node.
+# plan_stay TOOL ID OBSTACLES: prints the plan's line for a guest that no node can take. An outdated node is no reason
+# for a shutdown.
+plan_stay() {
+    outdated_targets=$(select_targets "$3")
+    if [ -z "$outdated_targets" ]; then
+        plan_shutdown "$1" "$2" "$(say "$3" | sed '/^< /d')"
+        return
+    fi
+    version_reason=$(say "$3" | sed -n "s/^< \(${outdated_targets%%,*} \)/\1/p")
+    say "$1 $2 blocked $outdated_targets cannot migrate: $version_reason"
+}
+
+# plan_shutdown TOOL ID OBSTACLES
 plan_shutdown() {
     method=shutdown
     reasons=$(say "$3" | sed -n 's/^[*] //p' | grep . || say "$3")
@@ -2149,7 +2164,7 @@ select_targets() {
 }
 
 # list_obstacles TOOL ID MEMORY: prints "NODE REASON" for each node that cannot take the guest.
-# "*" stands for all nodes, and "?" precedes an error.
+# "*" stands for all nodes, "?" precedes an error, and "<" an obstacle that an update of that node removes.
 list_obstacles() {
     if [ "$2" = '?' ]; then
         say "? \"$1 list\" fails"
@@ -2160,6 +2175,7 @@ list_obstacles() {
     else
         list_config_obstacles "$1" "$2"
         list_ha_obstacles "$1" "$2"
+        list_api_obstacles "$1" "$2"
         # HA selects the target itself, whatever memory it has.
         if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
             say "$free_memory" |
@@ -2219,6 +2235,22 @@ list_config_obstacles() {
     '
 }
 
+# list_api_obstacles TOOL ID: prints the obstacles that only the migration precondition has. It reads
+# "/not_allowed_nodes/NODE/KIND/... VALUE". For containers, the first key has hyphens.
+list_api_obstacles() {
+    query_precondition "$1" "$2" 2>/dev/null | awk -v here="$here" '
+        split($1, path, "/") < 4 || path[2] !~ /^not.allowed.nodes$/ || path[3] "" == here { next }
+        { node = path[3]; kind = path[4] }
+        # list_config_obstacles and list_ha_obstacles judge these.
+        kind ~ /^(unavailable.storages|unavailable.resources|blocking.ha.resources)$/ { next }
+        # An older node would drop the uid of the guest (node_identity_unsupported in PVE::GuestIdentity).
+        kind == "guest-identity-unsupported" {
+            if (path[5] == "required-version") print "<", node, "needs Proxmox VE " $2 " or later for this guest"
+            next
+        }
+        { print node, "is ruled out by Proxmox VE (" kind ")" }'
+}
+
 # list_free_memory: prints "NODE MB" for each other node: 90% of its memory, less what its guests use.
 # A node's own figure would include the cache that ZFS gives back on demand.
 list_free_memory() {
@@ -2254,6 +2286,9 @@ require_checked_plan() {
     if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then
         refuse 'some guests cannot be checked. See the errors above.'
     fi
+    blocking_nodes=$(say "$1" | sed -n 's/^[a-z]* [0-9]* blocked \([^ ,]*\).*/\1/p' | sort -u | join_lines ', ')
+    [ -z "$blocking_nodes" ] ||
+        refuse "some guests cannot migrate to an older version of Proxmox VE. Update $blocking_nodes first."
 }
 
 # confirm_plan PLAN WARNINGS: shows both, and asks once if this script has to stop a guest, or a warning is new.
@@ -3490,6 +3525,11 @@ get_major_version() {
     dpkg-query -W -f '${Version}\n' pve-manager | sed 's/[.].*//'
 }
 
+# query_manager_package NODE: prints a line with the version of pve-manager there.
+query_manager_package() {
+    on_node "$1" dpkg-query -W pve-manager
+}
+
 # is_partly_installed: whether a package is half installed or configured, awaits triggers, or must be reinstalled.
 is_partly_installed() {
     dpkg-query -W -f '${db:Status-Abbrev}\n' | grep -q -e '^.[HUFWt]' -e R
@@ -4019,7 +4059,9 @@ survey_nodes() {
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
         if [ "$node_action" != - ]; then
             node_rank=$(rank_node "$node" "$node_action" "$node_kind")
-            # Within a rank, the medium stays where it is, and the node that runs all_nodes.sh follows the others.
+            # Within a rank, older nodes come first, because they may be unable to take the guests of newer ones.
+            node_rank=$node_rank.$(query_sortable_version "$node" "$node_action")
+            # Then the medium stays where it is, and the node that runs all_nodes.sh follows the others.
             case $node_action:$node in
                 "mount:$here") node_rank=$node_rank.1 ;;
                 mount:*) node_rank=$node_rank.2 ;;
@@ -4060,6 +4102,17 @@ rank_node() {
             *) say 3 ;;
         esac
     fi
+}
+
+# query_sortable_version NODE ACTION: prints the node's version of pve-manager with a fixed width, such as 000900020011.
+# An unknown version sorts last.
+query_sortable_version() {
+    { [ "$2" = '?' ] || query_manager_package "$1" </dev/null 2>/dev/null; } | awk '
+        match($0, /[0-9]+[.][0-9]+[.-][0-9]+/) { version = substr($0, RSTART, RLENGTH) }
+        END {
+            if (!split(version, part, /[.-]/)) part[1] = 9999
+            printf "%04d%04d%04d\n", part[1], part[2], part[3]
+        }'
 }
 
 # print_node_state NODE TEXT: prints the node's row of the survey.

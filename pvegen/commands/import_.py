@@ -26,6 +26,7 @@ from pvegen.probe.description import format_description
 from pvegen.probe.facts import Facts
 from pvegen.probe.host import list_collected_tables, require_host_facts
 from pvegen.probe.node import get_host_address
+from pvegen.probe.releases import describe_untested_releases
 from pvegen.targets import Targets
 
 
@@ -102,6 +103,8 @@ def import_description(
     text, warnings = format_description(node_facts, all_targets, with_network=not no_network, exclusive=exclusive)
     if warnings:
         print_error("\n".join(map(escape_unprintable, warnings)))
+    for line in describe_untested_releases(node_facts, all_targets):
+        print(escape_unprintable(line), file=sys.stdout if output else sys.stderr)
     if output is None:
         sys.stdout.write(text)
         return 0

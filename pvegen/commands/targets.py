@@ -131,6 +131,8 @@ def _get_target_capabilities(target: Target) -> dict[str, Any]:
         "vlan_aware_needs": "ifupdown2" if target.network["vlan_aware"] and target.may_be_classic else "",
         # Every major version can join over ssh.
         "joins": ["ssh", "API"] if target.pvecm["api"] else ["ssh"],
+        "tested": target.pve["tested"],
+        "support_ends": target.pve["support_ends"],
         "system": target.title.split(",")[0],
     }
 
@@ -150,6 +152,8 @@ def format_capability_rows(rows: dict[str, dict[str, Any]]) -> list[list[str]]:
         needed_package = shown.pop("vlan_aware_needs")
         if needed_package:
             shown["vlan_aware"] = _format("with", name=needed_package)
+        shown["tested"] = row["tested"] or _format("mocks")
+        shown["support_ends"] = row["support_ends"] or "-"
         return [format_cell(value) for value in shown.values()]
 
     return [[name, *format_row(row)] for name, row in rows.items()]

@@ -13,6 +13,8 @@ class Pve(TypedDict):
     newest: str
     corosync: Literal[2, 3]
     released: date
+    tested: str  # the newest real release on which the scripts have run, such as "9.2"
+    support_ends: str  # the month in which the vendor's support ends, such as "2026-08"
 
 
 class Release(TypedDict):

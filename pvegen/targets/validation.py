@@ -34,7 +34,9 @@ TIME_SERVICES = {"chrony", "chronyd", "ntp", "ntpd", "ntpsec", "openntpd", "syst
 
 # The keys that a target must have. Any other key is an error.
 SHAPE: dict[str, dict[str, Any]] = {
-    "pve": {"series": WORDS, "newest": TEXT, "corosync": (2, 3), "released": DATE},
+    "pve": {
+        "series": WORDS, "newest": TEXT, "corosync": (2, 3), "released": DATE, "tested": TEXT, "support_ends": TEXT,
+    },
     "release": {
         "file": TEXT, "pattern": TEXT, "package_manager": ("rpm", "dpkg"), "packages": WORDS, "commands": WORDS,
         "answers_from": TEXT, "answer_keys": ("-", "_"), "pins_nics_from": TEXT,

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d09ed24afc0b52ec65912fa6ddc602642aefee26e3bd8a73eccfeb463cd3f95e'
+digest='bcf4e07f30c37fa77118e05067120912a0afa28607068a137c83569cfa452e32'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

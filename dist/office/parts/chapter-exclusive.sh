@@ -6,7 +6,7 @@
 #   remove      it can be removed              unplanned   it could be, but the plan of this run lacks it
 #   leaving     Proxmox VE is removing it      waits       other objects must be created or removed first
 # Any other verdict names an obstacle that needs a manual step, such as in-use. $removal_cause has the details.
-# CHAPTER exclusive dcae143be0eb2cf3ad2de8b15738cb4913d1b64ab37b77b75612ac7b5395d06e
+# CHAPTER exclusive fce26ac78e2df301bc2829e6aa95a7aac77795768f9de66e5e1c17e0c311da83
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
 # history of applied scripts keeps an older script from removing what a newer one has added.
@@ -294,8 +294,8 @@ awk_removals='
 #   path, holder, role      the parts of a permission; holder is the name of an object
 #   user, group             the user of a token or membership, and the group of a membership
 #   options                 its present options, as lines "KEY VALUE"
-# Present[NAME, KEY] has the same options by their names in Proxmox VE, such as mountpoint, origin, path, pool,
-# propagate, realm, remove_job, storage, target, vgname, vmid, vms and vnet.
+# Present[NAME, KEY] has the same options by their names in Proxmox VE, such as mountpoint, network, origin, path,
+# pool, propagate, realm, remove_job, storage, target, vgname, vmid, vms and vnet.
 
 BEGIN { load_harmless_options(ENVIRON["declared"]) }
 
@@ -596,10 +596,13 @@ function link_permission(name,    path) {
         add_part(substr(path, 2), name)
 }
 
-# delete_pool in PVE::API2::Pool ignores the IDs of destroyed guests.
+# delete_pool in PVE::API2::Pool ignores the IDs of destroyed guests, but no network resource. That is
+# vnet/ZONE/VNET[/TAG], from Proxmox VE 9.3 on.
 function link_pool_members(pool,    ids, count, i) {
     count = split(Present[pool, "vms"], ids, /[,; ]+/)
     for (i = 1; i <= count; i++) if (ids[i] in GuestNode) add_external_user(pool, "guest/" ids[i])
+    count = split(Present[pool, "network"], ids, /[,; ]+/)
+    for (i = 1; i <= count; i++) if (ids[i] != "") add_external_user(pool, ids[i])
     count = split(Present[pool, "storage"], ids, /[,; ]+/)
     for (i = 1; i <= count; i++) Pools["storage/" ids[i]] = add_word(Pools["storage/" ids[i]], pool)
 }

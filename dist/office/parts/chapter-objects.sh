@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects eeda76aa8918acd0882d784d32aa36bc009592cba28ff3a7ffe1b96989493605
+# CHAPTER objects f742df3f48c64f6ac5694acc7252df8a0bb2e7a89aa0c159580fc7dd41cddb20
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -573,7 +573,7 @@ note_applied_keys() {
 # --- The present values of an object, and which of them may be shown
 
 # Each line is "FILE OPTION,OPTION... [FORM]". Any other option, or a value of another form, may hold a credential.
-harmless_options="storage.cfg base,blocksize,content,data-pool,datastore,disable,domain,export,fingerprint,fs-name,fuse,is_mountpoint,iscsiprovider,krbd,maxfiles,mkdir,monhost,namespace,nocow,nodes,path,pool,port,prune-backups,saferemove,share,shared,smbversion,sparse,subdir,target,thinpool,vgname,bwlimit,comstar_hg,comstar_tg,content-dirs,create-base-path,create-subdirs,format,lio_tpg,max-protected-backups,mountpoint,nowritecache,preallocation,saferemove-stepsize,saferemove_throughput,skip-cert-verification,snapshot-as-volume-chain,tagged_only,zfs-base-path
+harmless_options="storage.cfg base,blocksize,content,data-pool,datastore,disable,domain,export,fingerprint,fs-name,fuse,is_mountpoint,iscsiprovider,krbd,maxfiles,mkdir,monhost,namespace,nocow,nodes,path,pool,port,prune-backups,saferemove,share,shared,smbversion,sparse,subdir,target,thinpool,vgname,bwlimit,comstar_hg,comstar_tg,content-dirs,create-base-path,create-subdirs,format,lio_tpg,managed-multipath,max-protected-backups,mountpoint,nowritecache,preallocation,saferemove-stepsize,saferemove_throughput,skip-cert-verification,snapshot-as-volume-chain,tagged_only,zfs-base-path
 storage.cfg portal,server ^([][A-Za-z0-9._:-]+)\$
 storage.cfg username ^([^%<]+)\$
 storage.cfg options ^(([a-z][a-z0-9_]*|(acdirmax|acdirmin|acregmax|acregmin|actimeo|addr|backupgid|backupuid|bsize|cache|clientaddr|closetimeo|cred|credentials|cruid|dir_mode|dom|domain|echo_interval|file_mode|gid|handletimeout|iocharset|ip|local_lock|lookupcache|max_channels|max_connect|max_credits|minorversion|mounthost|mountport|mountproto|mountvers|namlen|nconnect|nfsvers|port|proto|rasize|retrans|retry|rsize|sec|timeo|uid|vers|workgroup|wsize|xprtsec)=[A-Za-z0-9._:/+-]+)(,([a-z][a-z0-9_]*|(acdirmax|acdirmin|acregmax|acregmin|actimeo|addr|backupgid|backupuid|bsize|cache|clientaddr|closetimeo|cred|credentials|cruid|dir_mode|dom|domain|echo_interval|file_mode|gid|handletimeout|iocharset|ip|local_lock|lookupcache|max_channels|max_connect|max_credits|minorversion|mounthost|mountport|mountproto|mountvers|namlen|nconnect|nfsvers|port|proto|rasize|retrans|retry|rsize|sec|timeo|uid|vers|workgroup|wsize|xprtsec)=[A-Za-z0-9._:/+-]+))*)\$
@@ -736,7 +736,8 @@ print_object_values() {
         my $file = $files{$kind} || ($kind =~ /\.cfg|^cron/ ? $kind : "user.cfg");
         # The fields that follow "user:NAME:" and similar prefixes.
         my %fields = (user => [qw(enable expire firstname lastname email comment)], role => ["privs"],
-            token => [qw(expire privsep comment)], group => [qw(members comment)], pool => [qw(comment vms storage)]);
+            token => [qw(expire privsep comment)], group => [qw(members comment)],
+            pool => [qw(comment vms storage network)]);
         my @week = qw(mon tue wed thu fri sat sun);
         my ($path, $notes, $realm_with_mode, %groups) = ("", "", "");
 

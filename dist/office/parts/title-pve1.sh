@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='43c8d18bdf105d78c9f7e14a101bd918fbd2596ee5b06f6cbb7ded52f2f56568'
+digest='57c0dd88103758651aa3a0d68208f1a3c169cd89866206ded699d5db1ba7e054'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

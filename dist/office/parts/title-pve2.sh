@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='196a21ec9b573d901f1df152af174a3282b21776fcfb203091db50412849cbe0'
+digest='cd340713360f061efaadaabc45f8dd67ee45c6fba225718a25fc8cc5be09aa87'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

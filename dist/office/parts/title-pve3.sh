@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f1117aa0a59e74a90ebc7a9c2f977564a1ffea6f4a3ef0298aec7fcfba6a3e8c'
+digest='b23e029e6c9f7e0816a71a59ecec33a4ed1c5a2cbcc127bfccdb4f0b8af22124'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

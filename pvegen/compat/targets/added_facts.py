@@ -20,4 +20,6 @@ ADDED_FACTS: dict[tuple[str, str], Any] = {
     ("network", "addons"): "/usr/share/ifupdown2/addons",
     ("services", "renewal_timer"): "pve-daily-update.timer",
     ("ssh", "signatures"): False,
+    ("pve", "tested"): "",
+    ("pve", "support_ends"): "",
 }

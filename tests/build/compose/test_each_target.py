@@ -202,6 +202,8 @@ def test_every_inferred_fact_names_the_check_that_verifies_it(name: str, views: 
 # These facts affect only validation errors, warnings and the installer's answer file.
 FACTS_WITHOUT_SCRIPT_EFFECT = {
     "corosync.links", "network.vlan_aware", "network.bond", "network.any_nic", "pve.newest", "pvecm.priority", "pvecm.api",
+    # `pvegen targets` and `import` print these.
+    "pve.tested", "pve.support_ends",
     # Only ifreload matters among these commands; the snippets of 0.2.0 require all of them.
     "release.commands",
     "packages.ceph", "release.answers_from", "release.answer_keys", "release.pins_nics_from", "ssh.signatures",

@@ -127,12 +127,13 @@ def test_targets_table_lists_the_capabilities_of_each_target(capsys: pytest.Capt
     assert rows["alt-p8"] == {
         "pve": ["4"], "corosync": 2, "network": "etcnet", "links": [1], "bonds": True, "vlan_aware": False,
         "vlan_aware_needs": "",
-        "joins": ["ssh"], "system": "ALT p8",
+        "joins": ["ssh"], "tested": "", "support_ends": "", "system": "ALT p8",
     }  # fmt: skip
     old, new = (next(line for line in lines if line.startswith(name + " ")) for name in ("alt-p8", "alt-p11"))
     assert next(line for line in lines if line.startswith("pve-6 ")).split()[6:9] == ["8", "yes", "with"]
-    assert old.split()[1:] == ["4", "2", "etcnet", "1", "yes", "no", "ssh", "ALT", "p8"]
-    assert new.split()[1:] == ["8,", "9", "3", "ifupdown2", "8", "yes", "yes", "ssh,", "API", "ALT", "p11"]
+    assert " ".join(old.split()[1:]) == "4 2 etcnet 1 yes no ssh mocks only - ALT p8"
+    assert " ".join(new.split()[1:]) == "8, 9 3 ifupdown2 8 yes yes ssh, API mocks only - ALT p11"
+    assert next(line for line in lines if line.startswith("pve-8 ")).split()[9:11] == ["8.4", "2026-08"]
 
 
 @pytest.mark.parametrize("name", NAMES)
