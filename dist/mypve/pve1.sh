@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fe6b2b39cd1cefb505a356c34675a15b2bf7e667b0cf4e4d61d8cac4da314077'
+digest='c6e1ca4eacd322fda1b191b38a7120b992eeceb337bdb4559138dd879167f18c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -391,6 +391,40 @@ step_health() {
 # ===========================================================================
 # The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
 # prints it.
+
+# ---------------------------------------------------------------------------
+# The shared parts, in order. Each has a marker line with its name; that of a chapter begins with the word CHAPTER.
+# "changes" marks the parts with state-changing functions, which pvegen runtime --state-changing prints. The others
+# only read, but they choose the commands that those functions run.
+# INDEX
+#   admission            changes  "admit" temporarily allows root password login, so that other nodes can join this one
+#   backup-results                The results of all backup jobs on this node, described or not, from the scheduler's
+#                                 state files and the task logs
+#   carrier                       The cables of the described NICs
+#   cluster-state        changes  Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node
+#   commands                      Required commands that only some descriptions need
+#   creating             changes  Cluster creation
+#   dhcp-nameservers              DNS servers that the description does not specify
+#   failed-guests                 Guests that should have started at boot
+#   files                changes  Files that pvegen manages entirely, and files that must not exist
+#   ha-health                     Whether HA can recover its guests, described or not
+#   health                        The disks below the system and the enabled storages, whether or not they are described
+#   job-failures                  Failed backup and replication jobs
+#   jumbo-frames                  Jumbo frames between the members
+#   membership           changes  Cluster membership
+#   network-path                  Why another node does not respond although it is up
+#   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
+#   peers                         What verify learns from the other members, with one root login to each
+#   pool-health                   The health of ZFS pools and LVM thin pools, whether or not they are described
+#   quorum                        Quorum as a requirement
+#   quorum-options                Quorum options that were added to corosync.conf manually
+#   root-login                    Root login over SSH
+#   storage-health       changes  Whether this node can use the storages of the cluster
+#   sysconfig                     ALT's settings in /etc/sysconfig, and its example configuration for corosync
+#   time-source                   The node's time source
+#   shared-*                      One helper each, such as the reader of a file
+#   HANDS                changes  The runtime, first section: writing files, running commands, and reverting changes
+#   INSPECT                       The runtime, second section: options, requirements, comparisons, plans and output
 
 # ---------------------------------------------------------------------------
 # "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
@@ -2722,7 +2756,7 @@ accepts_writes() {
 }
 
 # ---------------------------------------------------------------------------
-# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
+# ALT's settings in /etc/sysconfig, and its example configuration for corosync.
 # CHAPTER sysconfig 0671a9f29a4957234ca6f1dcb82d12b2e531236148da7134ab07c7f958a07b25
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bcf4e07f30c37fa77118e05067120912a0afa28607068a137c83569cfa452e32'
+digest='726f506e4c81f95d003d2f53c0a14d03fbcb1e72944ea3fbfcfc9e09dde9f63b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -400,6 +400,42 @@ step_health() {
 # ===========================================================================
 # The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
 # prints it.
+
+# ---------------------------------------------------------------------------
+# The shared parts, in order. Each has a marker line with its name; that of a chapter begins with the word CHAPTER.
+# "changes" marks the parts with state-changing functions, which pvegen runtime --state-changing prints. The others
+# only read, but they choose the commands that those functions run.
+# INDEX
+#   backup-results                The results of all backup jobs on this node, described or not, from the scheduler's
+#                                 state files and the task logs
+#   bridge-filter                 Whether foreign rules, such as Docker's, drop the guests' traffic
+#   carrier                       The cables of the described NICs
+#   cluster-state        changes  Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node
+#   commands                      Required commands that only some descriptions need
+#   dhcp-nameservers              DNS servers that the description does not specify
+#   failed-guests                 Guests that should have started at boot
+#   files                changes  Files that pvegen manages entirely, and files that must not exist
+#   ha-health                     Whether HA can recover its guests, described or not
+#   health                        The disks below the system and the enabled storages, whether or not they are described
+#   job-failures                  Failed backup and replication jobs
+#   join-storages                 The storages of a joining node
+#   joining              changes  Joining a cluster through one of its members
+#   jumbo-frames                  Jumbo frames between the members
+#   membership           changes  Cluster membership
+#   network-path                  Why another node does not respond although it is up
+#   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
+#   peers                         What verify learns from the other members, with one root login to each
+#   pool-health                   The health of ZFS pools and LVM thin pools, whether or not they are described
+#   quorum                        Quorum as a requirement
+#   quorum-options                Quorum options that were added to corosync.conf manually
+#   root-key             changes  Root's SSH key, which a node needs to log in to a member before it has joined
+#   root-login                    Root login over SSH
+#   storage-health       changes  Whether this node can use the storages of the cluster
+#   sysconfig                     ALT's settings in /etc/sysconfig, and its example configuration for corosync
+#   time-source                   The node's time source
+#   shared-*                      One helper each, such as the reader of a file
+#   HANDS                changes  The runtime, first section: writing files, running commands, and reverting changes
+#   INSPECT                       The runtime, second section: options, requirements, comparisons, plans and output
 
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
@@ -1812,8 +1848,8 @@ report_job_failure() {
 }
 
 # ---------------------------------------------------------------------------
-# A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
-# file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
+# The storages of a joining node. A join replaces its storage.cfg with the cluster's. That matters if the nodes were
+# installed on different file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
 # CHAPTER join-storages 36bef76ba2a612b50cd02d0bec5663ee7854575ca4d375d60c3b86962e860652
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
@@ -3980,7 +4016,7 @@ accepts_writes() {
 }
 
 # ---------------------------------------------------------------------------
-# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
+# ALT's settings in /etc/sysconfig, and its example configuration for corosync.
 # CHAPTER sysconfig 0671a9f29a4957234ca6f1dcb82d12b2e531236148da7134ab07c7f958a07b25
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.

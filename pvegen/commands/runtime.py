@@ -21,10 +21,14 @@ from pvegen.commands.targets import check_target_exists
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description
 from pvegen.messages import catalogue, errors
-from pvegen.script import NO_NETWORK, Script
+from pvegen.script import NO_NETWORK
 from pvegen.shell.call_graph import find_reachable_functions, split_functions
+from pvegen.shell.chapters import Chapter
+from pvegen.shell.layout import is_changing
 from pvegen.shell.library import load_definitions
+from pvegen.shell.pieces import join_pieces
 from pvegen.shell.render import Renderer
+from pvegen.shell.rendered_script import RenderedScript, list_shared_texts
 from pvegen.shell.runtime import END, MANAGERS, Runtime
 from pvegen.targets import Targets
 
@@ -38,6 +42,7 @@ _DESCRIPTION, _TARGET = "cluster.toml", "pve-9"
 @click.option("--digest", is_flag=True, help="Print only the SHA-256 of the runtime.")
 @click.option("--function", metavar="NAME", help="Print only this function and the functions that it calls.")
 @click.option("--chapter", metavar="NAME,...", help="Print only these chapters, as `pvegen diff` names them.")
+@click.option("--state-changing", is_flag=True, help="Print only the functions that change a node.")
 @click.option("--no-network", is_flag=True, help="Print the runtime of scripts that manage no interface.")
 @options.snippets
 @options.targets
@@ -48,11 +53,13 @@ def command(**given: Any) -> int:
     There is one runtime for each network manager, and one without network code; each exists with and without
     host code. FILE selects the runtime, and adds its scripts' self-check and chapters (optional shared modules).
     """
-    for option in ("function", "chapter"):
-        if given[option] is not None and (given["digest"] or given["form"] == "json"):
-            raise click.UsageError(f"--{option} cannot be combined with --digest or --format json.")
-    if given["function"] is not None and given["chapter"] is not None:
-        raise click.UsageError("--function cannot be combined with --chapter.")
+    selections = [f"--{option}" for option in ("function", "chapter") if given[option] is not None]
+    if given["state_changing"]:
+        selections.append("--state-changing")
+    if selections and (given["digest"] or given["form"] == "json"):
+        raise click.UsageError(f"{selections[0]} cannot be combined with --digest or --format json.")
+    if len(selections) > 1:
+        raise click.UsageError(f"{selections[0]} cannot be combined with {selections[1]}.")
     return print_shared_shell_library(**given)
 
 
@@ -63,6 +70,7 @@ def print_shared_shell_library(
     digest: bool,
     function: str | None,
     chapter: str | None,
+    state_changing: bool,
     no_network: bool,
     snippets: Path | None,
     targets: str | None,
@@ -74,6 +82,7 @@ def print_shared_shell_library(
     - `digest`: print only the checksum.
     - `function`: print only this shell function and the functions that it calls.
     - `chapter`: print only these optional modules, separated by commas.
+    - `state_changing`: print only the files with state-changing functions.
 
     Returns 1 if the description has errors, and 2 for an unknown target, function or chapter.
     """
@@ -103,7 +112,13 @@ def print_shared_shell_library(
     if chapter is not None:
         return _print_chapters(renderer, manager, chapter.split(","))
 
-    runtime, text = _render_shared_code(renderer, manager, scripts)
+    rendered = [renderer.render_script(script) for script in scripts]
+    runtime, chapters = _select_shared_code(renderer, manager, rendered)
+    if state_changing:
+        print(_format_state_changing_code(runtime, chapters), end="")
+        return 0
+
+    text = _format_shared_code(runtime, chapters, rendered)
     if form == "json":
         data = {"format": 1, "pvegen": __version__, "manager": manager, "sha256": runtime.digest, "text": text}
         print(json.dumps(data, indent=2, ensure_ascii=False))
@@ -114,18 +129,36 @@ def print_shared_shell_library(
     return 0
 
 
-def _render_shared_code(renderer: Renderer, manager: str, scripts: list[Script]) -> tuple[Runtime, str]:
-    """Returns the runtime of these scripts, and all their shared code: the start, the chapters and the runtime.
-
-    The start is the help and the self-check. Each variant of it is included, because the help differs between nodes.
-    """
-    rendered = [renderer.render_script(script) for script in scripts]
-    has_host_code = not rendered or any(script.runtime.host_functions for script in rendered)
+def _select_shared_code(
+    renderer: Renderer, manager: str, scripts: list[RenderedScript]
+) -> tuple[Runtime, list[Chapter]]:
+    """Returns the runtime of these scripts, and the chapters that any of them has."""
+    has_host_code = not scripts or any(script.runtime.host_functions for script in scripts)
     runtime = renderer.get_runtime(manager, has_host_code=has_host_code)
-    needed = {chapter.name for script in rendered for chapter in script.chapters}
-    chapters = [chapter.text for chapter in runtime.chapters if chapter.name in needed]
-    starts = dict.fromkeys(script.split_head()[1] for script in rendered)
-    return runtime, "".join([*starts, *chapters]) + runtime.text + END
+    needed = {chapter.name for script in scripts for chapter in script.chapters}
+    return runtime, [chapter for chapter in runtime.chapters if chapter.name in needed]
+
+
+def _format_shared_code(runtime: Runtime, chapters: list[Chapter], scripts: list[RenderedScript]) -> str:
+    """Returns all shared code of these scripts, or only the runtime if there are none.
+
+    It starts with each variant of the help and the self-check, because the help differs between nodes.
+    """
+    if not scripts:
+        return runtime.text + END
+    starts = dict.fromkeys(script.split_head()[1] for script in scripts)
+    return "".join([*starts, *list_shared_texts(chapters, runtime)])
+
+
+def _format_state_changing_code(runtime: Runtime, chapters: list[Chapter]) -> str:
+    """Returns the state-changing files of the chapters, each chapter below a heading, and then those of the runtime."""
+    texts = []
+    for chapter in chapters:
+        if chapter.state_changing_pieces:
+            texts.append(f"# {'-' * 75}\n# From the chapter {chapter.name}: {chapter.purpose}\n\n")
+            texts.append(join_pieces(chapter.state_changing_pieces))
+    texts += [piece.text for piece in runtime.pieces if is_changing(piece.name)]
+    return "".join(texts)
 
 
 def _print_chapters(renderer: Renderer, manager: str, names: list[str]) -> int:

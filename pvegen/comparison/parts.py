@@ -3,6 +3,7 @@
 A script starts with its node-specific code; line 2 is `digest='CHECKSUM'`. The shared sections follow in this order,
 each with a marker line:
 
+    # INDEX                             the list of the following sections, since 0.14.0
     # CHAPTER admission CHECKSUM        an optional module (chapter); there can be many
     # RUNTIME 0.13.0 etcnet CHECKSUM    the shared library (runtime), with its version and network manager
     # HANDS CHECKSUM                    within the library: the functions that modify a node
@@ -23,6 +24,7 @@ _DIGEST_LINE = re.compile(r"\Adigest='.*'$", re.MULTILINE)
 # Each section of the shared code starts with a line of dashes.
 _SECTION_START = re.compile(r"^(?=# -----)", re.MULTILINE)
 _CHAPTER_MARKER = re.compile(r"^# CHAPTER (?P<name>\S+) \w+\n", re.MULTILINE)
+_CHAPTER_OR_INDEX_MARKER = re.compile(r"^# (?:CHAPTER \S+ \w+|INDEX)$", re.MULTILINE)
 _RUNTIME_MARKER = re.compile(r"^# RUNTIME (?P<variant>.*) \S+\n", re.MULTILINE)
 _STATE_CHANGING_MARKER = re.compile(r"^# HANDS \w+\n", re.MULTILINE)
 # Scripts of pvegen 0.3.0 have a comment instead of the marker.
@@ -114,5 +116,5 @@ def _extract_node_specific_code(script: str) -> str:
     """Returns the node-specific part of a script, without the checksum line."""
     marker = _RUNTIME_MARKER.search(script)
     head = script[: marker.start()] if marker else script.partition(_RUNTIME_COMMENT_0_1)[0]
-    head = "".join(section for section in _SECTION_START.split(head) if not _CHAPTER_MARKER.search(section))
+    head = "".join(section for section in _SECTION_START.split(head) if not _CHAPTER_OR_INDEX_MARKER.search(section))
     return _DIGEST_LINE.sub("", head.partition("\n")[2])

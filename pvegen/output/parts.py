@@ -4,8 +4,8 @@ A node script is the concatenation of the files that `parts/<node>.list` names. 
 None of these files is listed in the manifest or in SHA256SUMS, and no node needs them.
 
 In order, these are title-pve1.sh, runtime-start.sh (the help and the self-check), node-pve1.sh (the node's variables
-and steps), a chapter-NAME.sh for each optional shell module, and the runtime-*.sh files of the common shell library.
-Only the title and the node file are the node's own parts.
+and steps), runtime-index.sh, a chapter-NAME.sh for each optional shell module, and the runtime-*.sh files of the common
+shell library. Only the title and the node file are the node's own parts.
 """
 
 from __future__ import annotations
@@ -43,6 +43,7 @@ def split_scripts_into_part_files(scripts: Sequence[RenderedScript]) -> dict[str
 
 def _split_script_into_sections(script: RenderedScript) -> Iterator[tuple[str, str]]:
     """Splits a node script into its sections, and yields (file name without extension, text) from top to bottom."""
+    from pvegen.shell.index import format_index
     from pvegen.shell.layout import is_changing
     from pvegen.shell.runtime import END
 
@@ -50,6 +51,7 @@ def _split_script_into_sections(script: RenderedScript) -> Iterator[tuple[str, s
     yield f"title-{script.node}", title
     yield "runtime-start", start
     yield f"node-{script.node}", own_part
+    yield "runtime-index", format_index(script.chapters)
     yield from ((f"chapter-{chapter.name}", chapter.text) for chapter in script.chapters)
     # One part per source file: nodes with and without a managed network share most of them.
     for piece in script.runtime.pieces:

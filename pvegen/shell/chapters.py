@@ -14,6 +14,7 @@ A piece is one rendered file. A chapter's first piece has the line "# CHAPTER NA
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable
 from functools import cache
 from typing import Any, NamedTuple
@@ -26,6 +27,8 @@ from pvegen.shell.snippets import make_cache_key, read_builtin_file
 from pvegen.support.cache import Cache
 
 _LIBRARY_PREFIX = f"{layout.LIBRARY_FOLDER}-"
+# The first sentence of a header, without its explanation or source.
+_PURPOSE = re.compile(r".*?(?=\.(?: |$)|: | \([a-z_]+ in |$)")
 
 # Takes the name of a cache entry, and the function that computes its value.
 GetOrCompute = Callable[[str, Callable[[], Any]], Any]
@@ -43,6 +46,23 @@ class Chapter(NamedTuple):
     pieces: list[Piece]
     called: frozenset[str]
     summaries: dict[str, str]
+
+    @property
+    def is_reader(self) -> bool:
+        """Whether the chapter is one definition of snippets/shared."""
+        return self.name.startswith(_LIBRARY_PREFIX)
+
+    @property
+    def purpose(self) -> str:
+        """The start of the comment between the chapter's line of dashes and its marker."""
+        header_lines = self.text.partition("\n# CHAPTER ")[0].split("\n")[1:]
+        purpose = _PURPOSE.match(" ".join(line.removeprefix("# ") for line in header_lines))
+        return purpose[0] if purpose else ""
+
+    @property
+    def state_changing_pieces(self) -> list[Piece]:
+        """Its files with state-changing functions."""
+        return [piece for piece in self.pieces if layout.is_changing(piece.name)]
 
 
 class ChapterLoader:

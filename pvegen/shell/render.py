@@ -7,7 +7,7 @@ A script has this layout:
 
 1. The head, from the main template script.sh: the checksum in line 2, a title, the help, a self-check that ends with
    `set -u`, and the node's own part, which has its variables and one function step_NAME for each step.
-2. The chapters, which are optional modules.
+2. The index of the shared parts, and the chapters, which are optional modules.
 3. The runtime. Its variant depends on the network manager, and on whether the script needs the host code: the functions
    that undo operating system settings such as [[file]].
 4. The line `main "$@"` (END).
@@ -31,6 +31,7 @@ from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_possible_calls
 from pvegen.shell.chapters import Chapter
 from pvegen.shell.digest import insert_script_digest
+from pvegen.shell.index import format_index
 from pvegen.shell.library import insert_library
 from pvegen.shell.pieces import NO_DIGEST
 from pvegen.shell.rendered_script import (
@@ -96,7 +97,8 @@ class Renderer:
 
         pieces = [piece for chapter in chapters for piece in chapter.pieces] + runtime.pieces
         origins = [(1, "script.sh"), *find_step_line_numbers(marked_head, rendered_steps)]
-        origins += find_shared_file_line_numbers(marked_head.count("\n") + 1, pieces)
+        lines_above_pieces = marked_head.count("\n") + format_index(chapters).count("\n")
+        origins += find_shared_file_line_numbers(lines_above_pieces + 1, pieces)
         site_scripts = tuple(site_code.locate_site_scripts(head, added_steps))
         return RenderedScript(script.node, head, code_without_data, chapters, runtime, origins, site_scripts)
 

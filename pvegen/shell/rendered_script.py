@@ -7,6 +7,7 @@ from typing import NamedTuple, TypedDict
 
 from pvegen.shell import quote, site_code
 from pvegen.shell.chapters import Chapter
+from pvegen.shell.index import format_index
 from pvegen.shell.pieces import Piece
 from pvegen.shell.runtime import END, Runtime
 
@@ -41,7 +42,7 @@ class RenderedScript(NamedTuple):
 
     - `head`: everything above the shared code: the title, the help, the self-check and the node's own part.
     - `own`: the same code without its quoted data.
-    - `chapters`: the optional shell modules that follow it.
+    - `chapters`: the optional shell modules that follow it and the index.
     - `runtime`: the shell library that all scripts share.
     - `origins`: (first line, template file) pairs, in ascending order.
     - `site_scripts`: where the code of each [[step]] is.
@@ -78,7 +79,7 @@ class RenderedScript(NamedTuple):
 
 def list_shared_texts(chapters: list[Chapter], runtime: Runtime) -> list[str]:
     """Returns the texts that follow the head of a script. They are large, so callers avoid joining them twice."""
-    return [*(chapter.text for chapter in chapters), runtime.text, END]
+    return [format_index(chapters), *(chapter.text for chapter in chapters), runtime.text, END]
 
 
 def find_step_line_numbers(head: str, steps: list[RenderedStep]) -> Iterator[tuple[int, str]]:

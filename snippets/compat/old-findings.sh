@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
-# pvegen 0.3.0 had no failure IDs: its watch stored each finding by its text. Accepted findings must stay accepted.
+# The accepted findings of pvegen 0.3.0, which must stay accepted. That release had no failure IDs: its watch stored
+# each finding by its text.
 # CHAPTER old-findings {{ digest }}
 
 # with_old_failure_texts COMMAND...: runs an awk command whose program has $awk_is_same_failure.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
-# A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
-# file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
+# The storages of a joining node. A join replaces its storage.cfg with the cluster's. That matters if the nodes were
+# installed on different file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
 # CHAPTER join-storages {{ digest }}
 {!# This node joins through $join_member. $described_storages lists the installer's storages that the description
     defines, which need no warning. $awk_sections parses storage.cfg: a heading such as "lvmthin: local-lvm" sets

@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
+# ALT's settings in /etc/sysconfig, and its example configuration for corosync.
 # CHAPTER sysconfig {{ digest }}
 {!# want_content takes a text with a final "x", which protects trailing newlines and shows that the text is complete.
     Its arguments '' and "edited" give no mode, and mark a file that also has lines of others. #!}

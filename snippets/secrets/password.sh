@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
-# Passwords are requested once. They stay in this shell's memory and in pipes, never in a command line or a file.
+# Password prompts. A password is requested once. It stays in this shell's memory and in pipes, never in a command line
+# or a file.
 # CHAPTER password {{ digest }}
 {!# Here, $undo turns the echo on again. #!}
 

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
-# A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
-# file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
+# The storages of a joining node. A join replaces its storage.cfg with the cluster's. That matters if the nodes were
+# installed on different file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
 # CHAPTER join-storages 36bef76ba2a612b50cd02d0bec5663ee7854575ca4d375d60c3b86962e860652
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask

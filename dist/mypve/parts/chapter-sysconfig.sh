@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
+# ALT's settings in /etc/sysconfig, and its example configuration for corosync.
 # CHAPTER sysconfig 0671a9f29a4957234ca6f1dcb82d12b2e531236148da7134ab07c7f958a07b25
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.

@@ -15,6 +15,7 @@ from pvegen.commands.trace import split_file_and_position
 from pvegen.comparison import variants as vary
 from pvegen.comparison.trace import Tracer
 from pvegen.describe.derivation.views import View
+from pvegen.shell.index import format_index
 from pvegen.shell.layout import get_kind, is_shared_snippet
 from pvegen.shell.render import Renderer
 
@@ -90,6 +91,9 @@ def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: 
         text = one.lines[line - 1]
         if not traced.snippet_line and traced.snippet.startswith("shared/"):
             assert re.fullmatch(r"|# -+|# CHAPTER shared-.*", text), "only the linker's own lines have no source"
+            continue
+        if not traced.snippet_line and traced.snippet == "script.sh":
+            assert text in format_index(one.script.chapters).split("\n")
             continue
         if not traced.snippet_line:
             assert (

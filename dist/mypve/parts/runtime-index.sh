@@ -1,0 +1,34 @@
+# ---------------------------------------------------------------------------
+# The shared parts, in order. Each has a marker line with its name; that of a chapter begins with the word CHAPTER.
+# "changes" marks the parts with state-changing functions, which pvegen runtime --state-changing prints. The others
+# only read, but they choose the commands that those functions run.
+# INDEX
+#   admission            changes  "admit" temporarily allows root password login, so that other nodes can join this one
+#   backup-results                The results of all backup jobs on this node, described or not, from the scheduler's
+#                                 state files and the task logs
+#   carrier                       The cables of the described NICs
+#   cluster-state        changes  Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node
+#   commands                      Required commands that only some descriptions need
+#   creating             changes  Cluster creation
+#   dhcp-nameservers              DNS servers that the description does not specify
+#   failed-guests                 Guests that should have started at boot
+#   files                changes  Files that pvegen manages entirely, and files that must not exist
+#   ha-health                     Whether HA can recover its guests, described or not
+#   health                        The disks below the system and the enabled storages, whether or not they are described
+#   job-failures                  Failed backup and replication jobs
+#   jumbo-frames                  Jumbo frames between the members
+#   membership           changes  Cluster membership
+#   network-path                  Why another node does not respond although it is up
+#   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
+#   peers                         What verify learns from the other members, with one root login to each
+#   pool-health                   The health of ZFS pools and LVM thin pools, whether or not they are described
+#   quorum                        Quorum as a requirement
+#   quorum-options                Quorum options that were added to corosync.conf manually
+#   root-login                    Root login over SSH
+#   storage-health       changes  Whether this node can use the storages of the cluster
+#   sysconfig                     ALT's settings in /etc/sysconfig, and its example configuration for corosync
+#   time-source                   The node's time source
+#   shared-*                      One helper each, such as the reader of a file
+#   HANDS                changes  The runtime, first section: writing files, running commands, and reverting changes
+#   INSPECT                       The runtime, second section: options, requirements, comparisons, plans and output
+

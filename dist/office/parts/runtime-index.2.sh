@@ -1,0 +1,35 @@
+# ---------------------------------------------------------------------------
+# The shared parts, in order. Each has a marker line with its name; that of a chapter begins with the word CHAPTER.
+# "changes" marks the parts with state-changing functions, which pvegen runtime --state-changing prints. The others
+# only read, but they choose the commands that those functions run.
+# INDEX
+#   backup-results                The results of all backup jobs on this node, described or not, from the scheduler's
+#                                 state files and the task logs
+#   bridge-filter                 Whether foreign rules, such as Docker's, drop the guests' traffic
+#   carrier                       The cables of the described NICs
+#   cluster-state        changes  Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node
+#   failed-guests                 Guests that should have started at boot
+#   ha-health                     Whether HA can recover its guests, described or not
+#   health                        The disks below the system and the enabled storages, whether or not they are described
+#   job-failures                  Failed backup and replication jobs
+#   join-storages                 The storages of a joining node
+#   joining              changes  Joining a cluster through one of its members
+#   jumbo-frames                  Jumbo frames between the members
+#   links                         Corosync links
+#   membership           changes  Cluster membership
+#   nameservers                   DNS servers that the description specifies
+#   network-path                  Why another node does not respond although it is up
+#   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
+#   peers                         What verify learns from the other members, with one root login to each
+#   pool-health                   The health of ZFS pools and LVM thin pools, whether or not they are described
+#   quorum                        Quorum as a requirement
+#   quorum-options                Quorum options that were added to corosync.conf manually
+#   resolv-conf                   Described DNS servers that the main bridge does not pass on to /etc/resolv.conf
+#   root-key             changes  Root's SSH key, which a node needs to log in to a member before it has joined
+#   root-login                    Root login over SSH
+#   storage-health       changes  Whether this node can use the storages of the cluster
+#   time-source                   The node's time source
+#   shared-*                      One helper each, such as the reader of a file
+#   HANDS                changes  The runtime, first section: writing files, running commands, and reverting changes
+#   INSPECT                       The runtime, second section: options, requirements, comparisons, plans and output
+
