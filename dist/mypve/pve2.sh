@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='726f506e4c81f95d003d2f53c0a14d03fbcb1e72944ea3fbfcfc9e09dde9f63b'
+digest='f0743dba59e3dedc4b45e149030a9eedf084130bbde2e5cb437dc4396d7060e4'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1936,8 +1936,9 @@ format_pvesm_add() {
 #   votes SUM, qdevice yes, quorum-conflict TEXT    the quorum, and each option that would not fit after the join
 #   storage ID NODES                                a storage of the installer
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
+#   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining 0c39e0757d639380fdb662020345538bcd1e0de2d59a8a1d8506ca2c5e3cdcfc
+# CHAPTER joining aba3989fcdfe61a6fd43c0f0ce866cee6cc98396923a720abde2981c5ac30dc7
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -2105,6 +2106,7 @@ find /etc/pve/nodes/$node -name '*.conf'
 awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
 awk -F : '\$1 ~ /^ *enable/ { print "firewall-enable", \$2 + 0 }' /etc/pve/firewall/cluster.fw 2>/dev/null
 awk -F : '\$1 ~ /^ *nftables/ { print "firewall-nftables", \$2 + 0 }' /etc/pve/nodes/$node/host.fw 2>/dev/null
+echo ceph-fsid \$({ sed -n 's/^[[:blank:]]*fsid *= *//p' /etc/pve/ceph.conf; echo none; } 2>/dev/null | head -n 1 | cut -c 1-36)
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END

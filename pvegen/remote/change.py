@@ -72,8 +72,9 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
         parts = [part for part in parts if part.kind != "links"]
 
     leftovers = find_removed_node_leftovers(membership.configuration, membership.folders, view, membership.returning)
-    blocks_apply = bool(parts) or any(part.facts["back"] for part in leftovers)
-    return _build_change(cluster, parts or leftovers, membership.configuration, blocks_apply=blocks_apply)
+    # A returning node cannot join until its leftovers are gone. Those of other nodes can wait.
+    parts = [part for part in leftovers if part.facts.get("back")] + parts
+    return _build_change(cluster, parts or leftovers, membership.configuration, blocks_apply=bool(parts))
 
 
 def _has_old_corosync(view: View) -> bool:
@@ -151,7 +152,7 @@ class _Membership(NamedTuple):
 
     - `configuration`, `members`: the texts of corosync.conf and of the JSON file .members, both in /etc/pve.
     - `folders`: the names in /etc/pve/nodes.
-    - `returning`: the fresh nodes for whose name an earlier machine has left a certificate, a Ceph monitor or an OSD.
+    - `returning`: the fresh nodes for whose name an earlier machine has left a certificate or a Ceph daemon.
     """
 
     configuration: str

@@ -4,7 +4,9 @@
 
 # expect_ceph: requires that Ceph responds. verify also fails if data is unavailable or redundancy is lost.
 expect_ceph() {
-    if [ "$phase" = need ] || ! can_use_ceph || [ "$call" != verify ]; then return 0; fi
+    if [ "$phase" = need ] || ! can_use_ceph; then return 0; fi
+    report_missing_osds
+    if [ "$call" != verify ]; then return 0; fi
     wait_for {{ m("ceph.healthy") }} "$limit_unit" has_ceph_settled
     ceph_failures=$bad
     report_ceph_fault {{ fault("ceph.monitors_down") }} {{ m("ceph.monitors_down_do") }} "$(get_health_message MON_DOWN)"

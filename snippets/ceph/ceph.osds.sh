@@ -20,7 +20,15 @@ want_osd() {
         return 0
     fi
     can_use_ceph || return 0
-    if [ "$call" = apply ] && ! has_ceph_data; then stop_unless_disk_is_empty "$1" Ceph; fi
+    if [ -n "$(list_osd_volumes)" ] && is_waiting_for_join; then
+        plan_kept_osds
+        return 0
+    fi
+    if [ "$call" = apply ] && ! has_ceph_data; then
+        # Before a join, the requirements could not judge the volumes. The node's other OSDs must still start.
+        need_usable_volumes || return 0
+        stop_unless_disk_is_empty "$1" Ceph
+    fi
     irreversible with_planned_disks "$disks_of_osd" make_so has_ceph_data pveceph osd create "$@"
     # An interrupted run may leave an OSD that is formatted but not started.
     if [ -z "$(list_osd_volumes)" ]; then conditionally differs "$thing" {{ m("ceph.osd_start") }} '' start_osd "$thing"; fi
@@ -32,16 +40,13 @@ want_osd() {
 
 # need_usable_disk: requires that $ceph_disk is empty, or holds only OSDs of this Ceph that can start.
 need_usable_disk() {
-    osd_volumes=$(list_osd_volumes) osd_erase=$(format_erase_command "$ceph_disk")
+    osd_volumes=$(list_osd_volumes)
     if [ -n "$osd_volumes" ] && ! printf '%s\n' "$osd_volumes" 2>/dev/null | grep -q -v -E -e '^(db|wal):'; then
         need_failed {{ fault("ceph.shared_device", disk=v("$ceph_disk")) }} {{ m("ceph.shared_device_do", disk=v("$ceph_disk")) }}
     elif [ -n "$osd_volumes" ]; then
         # Without an answer the volumes' tags decide. The disk is then not touched.
         read_osd_map
-        for osd_volume in $osd_volumes; do
-            parse_osd_volume "$osd_volume"
-            need_usable_volume || break
-        done
+        need_usable_volumes
     elif has_unused_ceph_group; then
         osd_uuid='' osd_path=''
         refuse_unfinished_osd ''
@@ -51,11 +56,20 @@ need_usable_disk() {
         disk_content=$(list_disk_contents "$ceph_disk")
         osd_help=''
         if [ -n "$disk_content" ]; then
-            osd_help={{ m("ceph.empty_do", disk=v("$ceph_disk"), repair=v("$osd_erase")) }}
+            disk_erasure=$(format_erase_command "$ceph_disk")
+            osd_help={{ m("ceph.empty_do", disk=v("$ceph_disk"), repair=v("$disk_erasure")) }}
             osd_help=$(advise_on_disk "$ceph_disk" "$osd_help")
         fi
         need {{ check("ceph.empty", disk=v("$ceph_disk"), found=v("${disk_content:--}")) }} "$osd_help" test -z "$disk_content"
     fi
+}
+
+# need_usable_volumes: requires that each volume on $ceph_disk is usable; fails otherwise.
+need_usable_volumes() {
+    for osd_volume in $(list_osd_volumes); do
+        parse_osd_volume "$osd_volume"
+        is_judged_after_join || need_usable_volume || return 1
+    done
 }
 
 # need_usable_volume: requires that the parsed volume belongs to an OSD of this Ceph that can start; fails otherwise.
@@ -74,9 +88,9 @@ need_usable_volume() {
     elif is_word new "$osd_state" && ! is_osd_formatted; then
         refuse_unfinished_osd "$known_osd_id"
     elif is_old_osd; then
-        old_osd_repair=$osd_erase$(format_device_cleanup)
+        old_osd_repair=$(format_erase_command "$ceph_disk")$(format_device_cleanup)
         osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk"), repair=v("$old_osd_repair")) }}
-        if ! can_see_own_ceph; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk"), repair=v("$old_osd_repair")) }}; fi
+        if ! has_ceph; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk"), repair=v("$old_osd_repair")) }}; fi
         need_failed {{ fault("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$(advise_on_osd "$osd_help")"
     else
         return 0
@@ -86,14 +100,14 @@ need_usable_volume() {
 
 # is_old_osd: returns whether the parsed volume's OSD belongs to another Ceph, or has been removed from this one.
 is_old_osd() {
-    [ "$osd_cluster" != "$(get_ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$(get_osd_state)" ]; }
+    ! may_be_own_fsid "$osd_cluster" || { [ -n "$osd_map" ] && [ -z "$(get_osd_state)" ]; }
 }
 
 # refuse_unfinished_osd ID: names the repair for a volume without a usable OSD. ID is empty if Ceph does not know it.
 refuse_unfinished_osd() {
     # Of an empty volume group, zap leaves the physical volume (ceph_volume/devices/lvm/zap.py, zap_lvm_member).
-    osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk; $osd_erase"
-    osd_repair=$osd_repair$(format_device_cleanup)
+    osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk"
+    osd_repair="$osd_repair; $(format_erase_command "$ceph_disk")$(format_device_cleanup)"
     osd_help={{ m("ceph.unfinished_do", repair=v("$osd_repair")) }}
     need_failed {{ fault("ceph.unfinished", disk=v("$ceph_disk")) }} "$(advise_on_osd "$osd_help")"
 }
@@ -208,57 +222,4 @@ has_ceph_data() {
         if [ -n "$(get_osd_state)" ] || { read_osd_map && [ -n "$(get_osd_state)" ]; }; then return 0; fi
     done
     return 1
-}
-
-# want_osd_running: the parsed volume's OSD runs, starts at boot, and is up and in. At boot ceph-volume@.service starts
-# ceph-osd@.service, which is itself enabled only until the next boot (ceph_volume/systemd/systemctl.py, enable_osd).
-want_osd_running() {
-    osd_name={{ m("ceph.osd_on", id=v("$osd_id"), disk=v("$ceph_disk")) }} osd_boot_unit=ceph-volume@lvm-$osd_id-$osd_uuid
-    if [ "$call" != check ] || is_making_plan; then wait_for "$osd_name" "$limit_unit" has_osd_activation_ended; fi
-    if ! works systemctl is-active "ceph-osd@$osd_id"; then
-        # Ceph may not have answered yet when the requirements were tested.
-        if [ "$call" = apply ] && ! read_ceph_daemons; then
-            failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
-            return 0
-        elif [ "$call" = apply ]; then
-            read_other_osd_owner
-            if [ -n "$osd_owner" ]; then
-                stop {{ m("ceph.other_node", disk=v("$ceph_disk"), node=v("$osd_owner")) }} {{ m("ceph.other_node_do", node=v("$osd_owner")) }}
-            fi
-        fi
-        differs {{ fault("ceph.osd_stopped", id=v("$osd_id"), disk=v("$ceph_disk")) }} \
-            "$osd_name" {{ m("ceph.osd_start") }} '' start_osd "$osd_name"
-        if [ "$call" != apply ]; then return 0; fi
-    elif ! works systemctl is-enabled "$osd_boot_unit"; then
-        differs {{ fault("ceph.osd_disabled", id=v("$osd_id"), disk=v("$ceph_disk")) }} \
-            "$osd_name" {{ m("ceph.osd_enable") }} '' run "$osd_name" systemctl enable "$osd_boot_unit"
-    fi
-    if [ "$call" = check ]; then
-        same "$osd_name"
-    elif is_word up "$(get_osd_state)" || wait_for {{ m("ceph.osd_up", id=v("$osd_id")) }} "$limit_unit" is_osd_up; then
-        same {{ m("ceph.osd_up", id=v("$osd_id")) }}
-    else
-        failed {{ fault("ceph.osd_down", id=v("$osd_id"), disk=v("$ceph_disk")) }} help {{ m("ceph.osd_down_do", id=v("$osd_id")) }}
-        return 0
-    fi
-    # An OSD that Ceph itself has marked out is marked in when it starts. An administrator's mark stays.
-    actual=''
-    leave_to_people {{ check("ceph.osd_in", id=v("$osd_id"), disk=v("$ceph_disk")) }} {{ m("ceph.osd_in_todo", id=v("$osd_id")) }} \
-        {{ m("ceph.osd_in_do", id=v("$osd_id")) }} is_word in "$(get_osd_state)"
-}
-
-# describe_start_osd: describes the start of an OSD by its disk, for a plan. A new OSD has no ID yet.
-describe_start_osd() {
-    printf '%s\n' "object osd/$ceph_disk" 'run ceph-volume lvm activate OSD-ID OSD-UUID'
-}
-
-# has_osd_activation_ended: returns whether systemd is no longer starting the OSD, as it does right after a boot.
-has_osd_activation_ended() {
-    look_at_unit "$osd_boot_unit"
-    [ "$unit_state" != busy ]
-}
-
-# is_osd_up: returns whether Ceph now reports the parsed volume's OSD as up.
-is_osd_up() {
-    read_osd_map && is_word up "$(get_osd_state)"
 }

@@ -35,7 +35,10 @@ has_address_in() {
 # $ceph_min_size are the described defaults of new pools.
 want_ceph() {
     ceph_maker=$maker
-    if [ "$phase" = need ] || ! in_its_cluster ceph; then return 0; fi
+    refuse_lost_monitors
+    if [ "$phase" = need ]; then return 0; fi
+    want_no_ceph_conf_copy
+    in_its_cluster ceph || return 0
     thing={{ m("ceph.set_up") }}
     make_so has_ceph pveceph init --network "$1" ${2:+--cluster-network "$2"} \
         ${ceph_size:+--size "$ceph_size"} ${ceph_min_size:+--min_size "$ceph_min_size"}

@@ -90,6 +90,10 @@ expect_cephfs() {
     if ! has_active_mds && is_word up:creating "$mds_states" && lacks_hosts_for_metadata; then
         waiting_file_systems="${waiting_file_systems:-} $1"
         report_waiting {{ fault("ceph.fs_active", fs=v("$1")) }} {{ m("ceph.fs_needs_osds") }}
+    elif [ "$call" = apply ] && ! has_active_mds && has_osds_of_absent_node; then
+        # The OSDs that it needs may be on a node that joins after this run.
+        waiting_file_systems="${waiting_file_systems:-} $1"
+        report_waiting {{ fault("ceph.fs_active", fs=v("$1")) }} {{ m("ceph.fs_needs_osds") }}
     elif wait_for {{ m("ceph.fs_active", fs=v("$1")) }} "$limit_unit" has_active_mds; then
         same {{ m("ceph.fs_active", fs=v("$1")) }}
     elif [ "$call" = verify ] || [ -n "$mds_states" ]; then
@@ -106,6 +110,15 @@ has_active_mds() {
     mds_states=$(printf '%s\n' "$mds_map" |
         awk -v name="$cephfs" '$3 == name { printf "%s%s", count++ ? " " : "", $2 }')
     is_word up:active "$mds_states"
+}
+
+# has_osds_of_absent_node: returns whether Ceph has OSDs on a described node that has yet to join.
+has_osds_of_absent_node() {
+    look_member
+    for absent_node in $other_nodes; do
+        if ! is_word "${absent_node%%=*}" "$member_nodes" && [ -n "$(list_host_osds "${absent_node%%=*}")" ]; then return 0; fi
+    done
+    return 1
 }
 
 # lacks_hosts_for_metadata: returns whether fewer hosts have running OSDs than the min_size of the metadata pool.

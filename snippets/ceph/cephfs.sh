@@ -21,14 +21,6 @@ want_ceph_mds() {
     fi
 }
 
-# want_local_ceph_conf: a metadata server reads /etc/ceph/ceph.conf. pveceph creates that link with a monitor or an OSD,
-# and with "init", which changes nothing else in an existing Ceph (PVE::Ceph::Tools, setup_pve_symlinks).
-want_local_ceph_conf() {
-    if [ -e /etc/ceph/ceph.conf ] || [ "$call" = verify ]; then return 0; fi
-    set -- differs /etc/ceph/ceph.conf {{ m("unit.to_run", command="pveceph init") }} '' run /etc/ceph/ceph.conf pveceph init
-    if [ "$call" = check ]; then conditionally "$@"; elif has_ceph_monitor; then "$@"; fi
-}
-
 # has_unfinished_mds: returns whether this node has a metadata server without its key. "pveceph mds create" writes the
 # section in ceph.conf, the directory and the key, and then changes their owner (PVE::Ceph::Services, create_mds).
 has_unfinished_mds() {

@@ -14,13 +14,35 @@ want_osd_with_devices() {
         osd_devices="$osd_devices $osd_device"
         if [ -z "$described_gib" ]; then set -- "$@" "--${device_role}_dev_size" "$(get_default_volume_size)"; fi
     done
-    if is_applying && can_use_ceph && ! has_ceph_data; then stop_unless_osd_devices_are_usable; fi
+    if is_applying && can_use_ceph && ! has_ceph_data && [ -z "$(list_osd_volumes)" ]; then
+        for device_role in db wal; do
+            if select_osd_device "$@" && ! is_room_left_for_osd; then return 0; fi
+        done
+        stop_unless_osd_devices_are_usable
+    fi
     want_osd "$osd_devices" "$@"
 
     if [ "$phase" != need ] || [ -n "$(list_osd_volumes)" ] || has_ceph_partition; then return 0; fi
     for device_role in db wal; do
-        if select_osd_device "$@" && need_usable_osd_device; then need_room_on_osd_device; fi
+        if select_osd_device "$@" && need_usable_osd_device && ! has_volumes_of_old_system; then need_room_on_osd_device; fi
     done
+}
+
+# has_volumes_of_old_system: returns whether $osd_device has volumes although this node has yet to join. Those of a lost
+# OSD can be removed only afterwards, so a lack of room must not prevent the join.
+has_volumes_of_old_system() {
+    is_waiting_for_join && [ -n "$(list_ceph_volumes "$osd_device")" ]
+}
+
+# is_room_left_for_osd: returns whether $osd_device has room for $described_gib. Otherwise it reports a manual task, so
+# that the node's other OSDs still start.
+is_room_left_for_osd() {
+    free_gib=$(get_free_group_space)
+    if [ -z "$free_gib" ] || [ "$described_gib" -le "$free_gib" ]; then return 0; fi
+    actual=''
+    leave_to_people {{ check("ceph.device_room", device=v("$osd_device"), disk=v("$ceph_disk"), needed=v("$described_gib"), free=v("$free_gib")) }} \
+        {{ m("ceph.device_room_todo") }} {{ m("ceph.device_room_do") }} false
+    return 1
 }
 
 # select_osd_device DISK OPTION...: sets $osd_device and $described_gib to the options for $device_role; fails if they
@@ -56,6 +78,7 @@ need_usable_osd_device() {
     is_device_usable=yes
     for device_volume in $(list_ceph_volumes "$osd_device"); do
         parse_osd_volume "$device_volume"
+        if is_judged_after_join; then continue; fi
         if is_word "$osd_role" 'db wal' && ! need_current_device_volume; then is_device_usable=''; fi
     done
     [ -n "$is_device_usable" ] || return 1
@@ -93,7 +116,7 @@ need_current_device_volume() {
     elif is_old_osd; then
         volume_removal=$(format_volume_removal)
         volume_help={{ m("ceph.old_volume_do", repair=v("$volume_removal")) }}
-        if ! can_see_own_ceph; then
+        if ! has_ceph; then
             volume_help={{ m("ceph.old_volume_unjoined_do", repair=v("$volume_removal")) }}
         fi
         need_failed {{ fault("ceph.old_volume", device=v("$osd_device"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} \
@@ -120,8 +143,11 @@ list_osd_device_contents() {
         list_disk_contents "$osd_device"
         return 0
     fi
-    own_volumes=$(list_ceph_volumes "$osd_device" | awk -F : -v fsid="$(get_ceph_setting fsid)" '
-        ($1 == "db" || $1 == "wal") && $4 != "" && $4 == fsid { printf " %s ", $5 }')
+    own_volumes=$(list_ceph_volumes "$osd_device" | while read -r own_volume; do
+        parse_osd_volume "$own_volume"
+        is_word "$osd_role" 'db wal' || continue
+        if is_judged_after_join || { [ -n "$osd_cluster" ] && may_be_own_fsid "$osd_cluster"; }; then printf ' %s ' "$osd_path"; fi
+    done)
     {
         pvs --noheadings -o vg_name,lv_name "$osd_device" 2>&1 | awk -v own="$own_volumes" '
             NF == 2 && !index(own, " /dev/" $1 "/" $2 " ") { print "logical volume " $1 "/" $2 }'

@@ -174,6 +174,7 @@ ask_api() {
         my $report = eval { $api->get("nodes/$member_name/report") } // "";
         my ($conf) = $report =~ m{^# cat /etc/pve/corosync[.]conf.*?\n(.*?)(?:^==== |\z)}ms;
         print "corosync.conf $_\n" for split /\n/, $conf // "";
+        print "ceph-fsid $1\n" if $report =~ m{^# cat /etc/ceph/ceph[.]conf\n(?:(?!^# ).)*?^\s*fsid\s*=\s*(\S+)}ms;
         # Without the report, only a running QDevice daemon shows (status in PVE::API2::ClusterConfig).
         print "qdevice yes\n" if !$conf && eval { $api->get("cluster/config/qdevice")->{Model} };
         # The ticket contains the time, in hexadecimal seconds since 1970: "PVE:root@pam:6745A3F0::...".

@@ -7,6 +7,7 @@
 #   votes SUM, qdevice yes, quorum-conflict TEXT    the quorum, and each option that would not fit after the join
 #   storage ID NODES                                a storage of the installer
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
+#   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
 # CHAPTER joining {{ digest }}
 {!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
@@ -177,6 +178,7 @@ find /etc/pve/nodes/$node -name '*.conf'
 awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
 awk -F : '\$1 ~ /^ *enable/ { print "firewall-enable", \$2 + 0 }' /etc/pve/firewall/cluster.fw 2>/dev/null
 awk -F : '\$1 ~ /^ *nftables/ { print "firewall-nftables", \$2 + 0 }' /etc/pve/nodes/$node/host.fw 2>/dev/null
+echo ceph-fsid \$({ sed -n 's/^[[:blank:]]*fsid *= *//p' /etc/pve/ceph.conf; echo none; } 2>/dev/null | head -n 1 | cut -c 1-36)
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END

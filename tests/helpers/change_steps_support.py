@@ -96,6 +96,7 @@ class MockCluster:
         (folder / "calls").write_text("")
         moved = {
             "/etc/pve": str(self.pve),
+            "/var/lib/ceph/": f"{folder}/ceph/",
             "/etc/corosync/": f"{folder}/corosync/",
             "/etc/*ssh/": f"{folder}/ssh/",
             "/root/.ssh/*.pub": f"{folder}/*.pub",

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a119b939aec6cc03882cc859bd901977a34d7a2fb0cbf48aec398d18ed91b930'
+digest='7e062806995086712c4607b9b63d1e0192bcaa791edcdc1187fd57212d001386'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 # Prints the corosync configuration, the member list and the node directories. The arguments are new machines: it
-# also prints those for whose name an earlier machine has left a certificate, a Ceph monitor or an OSD.
+# also prints those for whose name an earlier machine has left a certificate, a Ceph monitor or a metadata server.
 echo pvegen-cluster
 cat /etc/pve/corosync.conf
 echo pvegen-members
@@ -10,9 +10,9 @@ echo pvegen-returning
 for new_node do
     if [ -e "/etc/pve/nodes/$new_node/pve-ssl.pem" ]; then
         echo "$new_node"
-    elif [ -e /etc/pve/ceph.conf ]; then
-        if list_ceph_monitors | grep -q "^$new_node " || [ -n "$(list_host_osds "$new_node")" ]; then
-            echo "$new_node"
-        fi
+    elif read_ceph_conf | grep -q -x -e "mon[.]$new_node" -e "mds[.][^ ]* host $new_node"; then
+        echo "$new_node"
+    elif list_ceph_monitors | grep -q "^$new_node "; then
+        echo "$new_node"
     fi
 done

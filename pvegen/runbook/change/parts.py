@@ -37,6 +37,7 @@ PartKind = Literal[
     "admits",  # the QDevice is removed, so that nodes can join
     "comes",  # a node joins
     "qdevice",  # the QDevice is set up or removed
+    "osds",  # the Ceph OSDs of the nodes that have left for good are purged
     "things",  # dropped objects are removed
 ]
 
@@ -114,6 +115,7 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
         parts += plan_link_changes(_get_link_addresses(old, stay), new, stay)
     parts += _plan_node_joins(stay, rejoining, new, have_others_left=bool(leaving))
     parts += plan_qdevice_change(_get_qdevice_address(old), new, stay, parts)
+    parts += plan_osd_purge(stay, gone, new)
     if objects := list(_list_removed_objects(old, new)):
         parts.append(Part("things", {"by": stay[0], "things": objects, "is_standalone": not old.is_cluster}))
     return parts
@@ -168,6 +170,13 @@ def plan_node_removals(
         address = "" if old_address in reused else old_address
         facts = {"address": address, "left": left, "back": name in rejoining, "moved": name in moved}
         yield Part("leaves", {"node": name, "by": stay[0], "old_address": old_address, **facts})
+
+
+def plan_osd_purge(stay: Sequence[str], gone: Sequence[str], new: View) -> Iterator[Part]:
+    """Yield the manual operation that purges the OSDs of the `gone` nodes, once all described nodes have joined."""
+    if gone:
+        joining = [node.name for node in new.nodes if node.name not in stay]
+        yield Part("osds", {"by": stay[0], "nodes": list(gone), "joining": joining})
 
 
 def build_address_part(changes: Mapping[str, AddressChange]) -> Part:

@@ -18,6 +18,7 @@ from pvegen.runbook.change.parts import (
     build_address_part,
     plan_link_changes,
     plan_node_removals,
+    plan_osd_purge,
     plan_qdevice_change,
 )
 from pvegen.tables.qdevice.plan import plan_qdevice_step
@@ -37,8 +38,11 @@ def find_removed_node_leftovers(
     stay = [node.name for node in new.nodes if node.name in current]
     former = [name for name in folders if name not in current and not name.endswith(_SAVED_SUFFIX)]
     rejoining = [name for name in returning if name not in current]
-    gone = rejoining or [name for name in former if new.node(name) is None]
-    return list(plan_node_removals(stay, dict.fromkeys(gone, ""), rejoining, moved=[], new=new)) if stay else []
+    gone = [] if rejoining else [name for name in former if new.node(name) is None]
+    if not stay:
+        return []
+    removals = plan_node_removals(stay, dict.fromkeys(rejoining + gone, ""), rejoining, moved=[], new=new)
+    return [*removals, *plan_osd_purge(stay, gone, new)]
 
 
 def compare_with_running_cluster(
@@ -85,6 +89,7 @@ def compare_with_running_cluster(
         parts.append(Part("admits", {"by": stay[0], "nodes": ", ".join(joining)}))
     elif qdevice_host and plan_qdevice_step(new):
         parts += plan_qdevice_change(qdevice_host["address"], new, stay, parts)
+    parts += plan_osd_purge(stay, gone, new)
     return parts
 
 

@@ -6,8 +6,9 @@ runs the commands, and "back" says that a leaving node joins again later.
 A step has a kind of its own, which names its file in `shell/`. An operation expands to these steps, in order:
 
 - A node leaves: empty (move its guests away), no_device (remove the QDevice), off (power it off), out (remove it from
-  the cluster), clean (delete its files), no_ceph (remove it from Ceph), named (delete references to it).
+  the cluster), clean (delete its files), no_ceph (remove all daemons but OSDs), named (delete references to it).
 - A node joins: no_device, join.
+- The OSDs of a node that has left for good are purged: no_osds.
 - Addresses change: prepare (admit the new one in the firewall), freeze (suspend HA), readdress, thaw (resume HA),
   retire (clean up the entries for the old one).
 - Corosync links change: reach (all nodes have their new addresses), freeze, links (add or remove one), thaw.
@@ -102,7 +103,8 @@ def render_change_script(
     of its new script.
     """
     kinds = list(dict.fromkeys(step.kind for step in all_steps))
-    what = ", ".join(_change_message(f"head_{part.kind}", **part.facts) for part in parts if part.kind not in _NO_STEPS)
+    summarized = [part for part in parts if part.kind not in (*_NO_STEPS, "osds")]
+    what = ", ".join(_change_message(f"head_{part.kind}", **part.facts) for part in summarized)
     lines = [
         f"    step {step.number} {step.after} {step.node} {shlex.join([step.result, step.kind, *step.arguments])}\n"
         for step in all_steps
@@ -111,7 +113,16 @@ def render_change_script(
     leaving = "empty" in kinds  # the first step of a node that leaves
     files = list(kinds)
     if leaving:
-        files += ["migrate", "replication", "votes", "node_files", "root_keys", "host_keys"]
+        files += [
+            "migrate",
+            "replication",
+            "votes",
+            "node_files",
+            "root_keys",
+            "host_keys",
+            "ceph_draining",
+            "lost_monitors",
+        ]
     if "gone" in kinds or "named" in kinds:
         files.append("storage_keys")
     functions = [(_SHELL / f"{name}.sh").read_text("utf-8") for name in files]
@@ -149,7 +160,7 @@ def _list_node_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
     yield by, _change_message("out", node=node), "out", (node,)
     returns = "returns" if facts["back"] else ""
     yield by, _change_message("clean", node=node), "clean", (node, returns, facts["old_address"])
-    yield by, _change_message("no_ceph", node=node), "no_ceph", (node,)
+    yield by, _change_message("no_ceph", node=node), "no_ceph", (node, returns)
     if not facts["back"]:
         yield by, _change_message("named", node=node), "named", (node,)
 
@@ -159,6 +170,11 @@ def _list_node_join_steps(facts: dict[str, Any], _: int) -> StepRows:
     if not facts["others_left"]:
         yield facts["by"], _change_message("no_device", node=node), "no_device", ("join", node)
     yield node, _change_message("join", node=node), "join", (node, facts["by"], *facts["opening_steps"])
+
+
+def _list_osd_purge_steps(facts: dict[str, Any], _: int) -> StepRows:
+    for node in facts["nodes"]:
+        yield facts["by"], _change_message("no_osds", node=node), "no_osds", (node, *facts["joining"])
 
 
 def _list_address_change_steps(facts: dict[str, Any], _: int) -> StepRows:
@@ -223,6 +239,7 @@ def _list_object_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
 _STEP_BUILDERS: dict[str, Callable[[dict[str, Any], int], StepRows]] = {
     "leaves": _list_node_removal_steps,
     "comes": _list_node_join_steps,
+    "osds": _list_osd_purge_steps,
     "addresses": _list_address_change_steps,
     "links": _list_link_change_steps,
     "qdevice": _list_qdevice_steps,

@@ -8,10 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
+from helpers.messages import has_script_message
 from sandbox import Sandbox
 
 from scripts.ceph_support import INTERRUPT, install_ceph, read_disk, write_disk
-from scripts.nodes import Nodes, describe_plain_nodes
+from scripts.nodes import ANSWERS, Nodes, describe_plain_nodes
 from scripts.support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -94,12 +95,14 @@ def test_ceph_is_created_only_once(nodes: Nodes) -> None:
 
 
 @pytest.mark.core
-def test_an_old_osd_is_refused_before_the_node_joins(nodes: Nodes) -> None:
+def test_an_osd_of_another_ceph_is_refused_before_the_node_joins(nodes: Nodes) -> None:
     write_disk(nodes["pve2"], B, OLD_OSD)
-    for call in ("check", "apply"):
-        done = nodes.call("pve2", call).expect(78)
-        assert done.failures == [f"ceph: {B} holds an old OSD (osd.7 of the Ceph cluster {OTHER})"]
-        assert "leave the disk out of ceph_disks until the node has joined" in done.stdout
+    if not nodes["pve1"].exists("/etc/pve/ceph.conf"):
+        nodes.apply("pve1").expect(0)
+    nodes.call("pve1", "admit").expect(0)
+    done = nodes.apply("pve2", answers=ANSWERS).expect(78)
+    assert has_script_message(done.stdout, "ceph.old_osd", disk=B, id="7", fsid=OTHER)
+    nodes.call("pve1", "close").expect(0)
     write_disk(nodes["pve2"], B, {"other": "gpt", "partlabel": "ceph data"})
     assert run_step(nodes, "check", "pve2").expect(78).failures[0].startswith(f"ceph: {B} is not empty; found: ")
     write_disk(nodes["pve2"], B, {})

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from helpers.guard_support import run_during_apply
+from helpers.messages import has_script_message
 
 pytestmark = pytest.mark.not_quick
 
@@ -55,6 +56,7 @@ zdb() {{ :; }}
 point() {{ :; }}
 need_failed() {{ echo "${{2%%|*}}: $3. $4"; }}
 """
+JOINING = "step_names='join ceph' osd_map=''; get_ceph_setting() { :; }; "
 NEW_OSD = "want_osd_with_devices /a --db_dev /ssd"
 
 
@@ -104,7 +106,12 @@ def test_one_device_may_hold_the_db_of_one_osd_and_the_wal_of_another(tmp_path: 
         ("", format_volume("ssd", "db", None), "ceph.unused_volume", "lvremove -y /dev/ceph-ssd/osd-db-vNone"),
         ("", format_volume("ssd", "wal", 5), "ceph.old_volume", "lvremove -y /dev/ceph-ssd/osd-wal-v5"),
         ("", format_volume("ssd", "db", 5, "other-fsid"), "ceph.old_volume", "lvremove -y /dev/ceph-ssd/osd-db-v5"),
-        ("ceph_maker=pve2", format_volume("ssd", "db", 5), "ceph.old_volume", "lvremove -y /dev/ceph-ssd/osd-db-v5"),
+        (
+            JOINING + "member_said='ceph-fsid our-fsid'",
+            format_volume("ssd", "db", 5, "other-fsid"),
+            "ceph.old_volume",
+            "lvremove -y /dev/ceph-ssd/osd-db-v5",
+        ),
         (
             "is_encrypted=yes claimed=/dev/ceph-ssd/osd-db-v5",
             format_volume("ssd", "db", 5),
@@ -119,7 +126,14 @@ def test_the_advice_removes_only_the_abandoned_volume(
 ) -> None:
     (refusal,) = run_node(tmp_path, f"{setting}\n{NEW_OSD}", IN_USE + volume)
     assert refusal.startswith(key) and refusal.endswith(f": {repair}")
-    assert ("until the node has joined" in refusal) == ("ceph_maker" in setting)
+    assert has_script_message(refusal, "ceph.old_volume_unjoined_do") == (JOINING in setting)
+
+
+@pytest.mark.parametrize("member", ["", "member_said='ceph-fsid our-fsid'"], ids=["unasked", "asked"])
+@pytest.mark.parametrize("osd", [5, None], ids=["tagged", "untagged"])
+def test_the_volume_of_a_lost_osd_does_not_prevent_a_join(tmp_path: Path, member: str, osd: int | None) -> None:
+    volumes = IN_USE + format_volume("ssd", "db", osd)
+    assert run_node(tmp_path, f"{JOINING}{member}\n{NEW_OSD}", volumes, group=f"ceph-ssd 1 {GIB}") == []
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from helpers.ceph_cases import CEPH, SILENT, UNJOINED
+from helpers.ceph_cases import CEPH, NO_MONITOR, SILENT
 from helpers.messages import has_script_message
 from helpers.storage_cases import DISK, STOPPED, StorageNode, for_each_case
 
@@ -13,12 +13,15 @@ pytestmark = pytest.mark.not_quick
 
 # The disk has the volume of osd.1, unless $role is empty.
 OSD = r"""
-role=block volume_cluster=our-fsid encrypted=0 effect=role=block
+role=block volume_cluster=our-fsid encrypted=0 effect=role=block more_tags='' more_volumes=''
+mkdir -p /etc/ceph && ln -s /etc/pve/ceph.conf /etc/ceph/ceph.conf && : >/etc/pve/ceph.conf
+is_activated() { ! [ "$failing" = ceph-volume ] && [ -n "${run_status:-}" ]; }
 lvs() {
     case $* in
         *lv_host*) echo "$volume_host" ;;
         *)
-            tags=ceph.cluster_fsid=$volume_cluster,ceph.osd_fsid=u-1,ceph.osd_id=1,ceph.type=$role
+            tags=ceph.cluster_fsid=$volume_cluster,ceph.osd_fsid=u-1,ceph.osd_id=1,ceph.type=$role$more_tags
+            print_lines "$more_volumes"
             [ -z "$role" ] || echo "/dev/disk/a(0);osd-$role-u-1;/dev/ceph/volume;$tags,ceph.encrypted=$encrypted"
             ;;
     esac
@@ -28,6 +31,10 @@ look_at_unit() { unit_state=idle; }
 WANT_OSD = f"want_ceph_disk {DISK}"
 CREATE = f"pveceph osd create {DISK}"
 START = "ceph-volume lvm activate 1 u-1"
+STOPPED_OSD = "active=is_activated"
+JOINING = f"step_names='join ceph' members='' other_nodes=pve2=10.0.0.2 fsid='' {NO_MONITOR} {STOPPED_OSD}"
+WITH_DB = "more_tags=,ceph.db_uuid=d-1"
+DB_VOLUME = "/dev/b(0);osd-db-1;/dev/ceph/db;ceph.cluster_fsid=our-fsid,ceph.osd_fsid=u-1,ceph.osd_id=1,ceph.type=db"
 EMPTY_GROUP = f"role='' unused_group='ceph-{'0' * 36} 0'"
 
 
@@ -53,6 +60,12 @@ EMPTY_GROUP = f"role='' unused_group='ceph-{'0' * 36} 0'"
         "unreadable label of a started OSD": ("failing=ceph-bluestore-tool", []),
         "other Ceph": ("volume_cluster=other-fsid", ["ceph.old_osd"]),
         "removed OSD": ("osd=''", ["ceph.old_osd"]),
+        "before Ceph is initialized": (f"fsid='' {NO_MONITOR}", ["ceph.old_osd"]),
+        "before the join": (JOINING, []),
+        "before the join, once moved here": (f"{JOINING} volume_host=pve2", []),
+        "before the join to its Ceph": (f"{JOINING} member_said='ceph-fsid our-fsid'", []),
+        "before the join to another Ceph": (f"{JOINING} member_said='ceph-fsid other-fsid'", ["ceph.old_osd"]),
+        "before the join to no Ceph": (f"{JOINING} member_said='ceph-fsid none'", ["ceph.old_osd"]),
     }
 )
 def test_a_disk_must_be_empty_or_hold_a_usable_osd(tmp_path: Path, change: str, events: list[str]) -> None:
@@ -63,7 +76,7 @@ def test_a_disk_must_be_empty_or_hold_a_usable_osd(tmp_path: Path, change: str, 
     ("change", "advice"),
     [
         ("", "ceph.old_osd_do"),
-        (UNJOINED, "ceph.old_osd_unjoined_do"),
+        (f"fsid='' {NO_MONITOR}", "ceph.old_osd_unjoined_do"),
         ("claimed=/dev/ceph/volume", "disks.in_use_do"),
         ("role='' signature=xfs", "ceph.empty_do"),
     ],
@@ -81,9 +94,21 @@ def test_the_advice_for_a_used_disk_depends_on_its_possible_users(tmp_path: Path
         "Ceph is silent": (f"role='' {SILENT}", ["ceph.silent"]),
         "no quorum": ("role=''; rm /etc/pve/local", [STOPPED]),
         "lvs fails": ("signature=LVM2; lvs() { false; }", [STOPPED]),
-        "removed meanwhile": ("signature=LVM2 osd=''", [STOPPED]),
+        "removed meanwhile": ("signature=LVM2 osd=''", ["ceph.old_osd"]),
+        "of another Ceph, seen after the join": ("osd='' volume_cluster=other-fsid", ["ceph.old_osd"]),
+        "run by another node, seen after the join": ("active=false osd_host=pve2", [STOPPED]),
+        "before the join": (JOINING, []),
+        "planned before the join": (f"{JOINING} call=check", ["planned"]),
+        "node with only OSDs": (
+            f"{STOPPED_OSD}; rm /etc/ceph/ceph.conf; effect=': >/etc/ceph/ceph.conf'",
+            ["pveceph init", START],
+        ),
+        "with its DB volume": (f"{STOPPED_OSD} {WITH_DB} more_volumes='{DB_VOLUME}'", [START]),
+        "without its DB volume": (f"{STOPPED_OSD} {WITH_DB}", ["ceph.osd_part_missing"]),
+        "without its WAL volume": (f"{STOPPED_OSD} more_tags=,ceph.wal_uuid=w-1", ["ceph.osd_part_missing"]),
+        "dead, but up in the map": ("active=false failing=ceph-volume", [START, "ceph.osd_down"]),
         "pveceph fails": ("role='' failing=pveceph", [CREATE, "thing.unchanged"]),
-        "stopped": ("active=false", [START]),
+        "stopped": (STOPPED_OSD, [START]),
         "stopped in verify": ("active=false call=verify osd='down in started'", ["ceph.osd_stopped"]),
         "unknown last host": ("active=false failing=daemons", ["ceph.silent"]),
         "activation fails": ("active=false failing=ceph-volume osd='down out started'", [START, "ceph.osd_down"]),
@@ -96,6 +121,36 @@ def test_an_osd_is_created_or_started_only_if_that_is_known_to_be_safe(
     tmp_path: Path, change: str, events: list[str]
 ) -> None:
     assert StorageNode(tmp_path).list_events(CEPH, OSD, change, WANT_OSD) == events
+
+
+@for_each_case(
+    {
+        "new Ceph": ("role=''", []),
+        "OSD of another Ceph": ("volume_cluster=other-fsid", []),
+        "monitors exist": ("monitor=true", []),
+        "OSD of this Ceph": ("", ["ceph.monitors_lost"]),
+        "DB volume of this Ceph": ("role=db", ["ceph.monitors_lost"]),
+        "OSDs only on other nodes": ("role=''; mkdir /etc/pve/priv; : >/etc/pve/priv/ceph.mon.keyring", ["ceph.monitors_lost"]),
+        "seen after the join": ("phase=want", [STOPPED]),
+    }
+)  # fmt: skip
+def test_no_first_monitor_is_created_for_a_ceph_that_has_had_one(
+    tmp_path: Path, change: str, events: list[str]
+) -> None:
+    assert StorageNode(tmp_path).list_events(CEPH, OSD, f"phase=need {NO_MONITOR}", change, "want_ceph net") == events
+
+
+@for_each_case(
+    {
+        "disk is missing": ("", ["ceph.osd_missing"]),
+        "on a described disk": ("described_osds=1", []),
+        "has run since the installation": ("mkdir -p /var/lib/ceph/osd/ceph-1", []),
+        "of another node": ("node=pve2", []),
+    }
+)
+def test_an_osd_that_has_not_come_back_is_named(tmp_path: Path, change: str, events: list[str]) -> None:
+    down = "role='' osd='down in started'; list_osd_tree() { echo 1 pve1 ssd down in default - -; }"
+    assert StorageNode(tmp_path).list_events(CEPH, OSD, down, change, "expect_ceph") == events
 
 
 @for_each_case(

@@ -6,32 +6,16 @@ import shlex
 from pathlib import Path
 
 import pytest
+from helpers.change_ceph_support import CEPH_CONF, add_ceph
 from helpers.change_steps_support import MockCluster, create_mock_cluster
 from helpers.change_support import describe_cluster
 from helpers.runtime_support import run_runtime
-from scripts.ceph_support import MockCeph
 
 from pvegen.runbook import change
 
 pytestmark = pytest.mark.not_quick
 
-CEPH_CONF = """[global]
-\tfsid = 1-2
-\tmon_host = 10.0.0.11 10.0.0.12 10.0.0.13
-[mon.pve2]
-\tpublic_addr = 10.0.0.12
-[mon.pve3]
-\tpublic_addr = 10.0.0.13
-"""
 NEVER_SAFE = "Ceph cannot move its data off pve2, so 'ceph osd safe-to-destroy' would never succeed."
-
-
-def add_ceph(pve: MockCluster) -> MockCeph:
-    """Gives the cluster a healthy Ceph with two OSDs on pve2. No node has /etc/ceph/ceph.conf."""
-    (pve.pve / "ceph.conf").write_text(CEPH_CONF)
-    ceph = MockCeph(pve.folder / "bin" / "ceph")
-    ceph.run("mock add osd.3 pve2").check()
-    return ceph
 
 
 def list_removal_steps(pve: MockCluster) -> list[str]:
@@ -79,7 +63,7 @@ def list_short_erasure_pools(other_hosts: int, steps: str = "chooseleaf_indep 0 
         "erasure 4 2 jerasure overwrites cold-data",
         "pool 2 erasure 6 5 1 on rbd - cold-data",
     ]
-    functions = (Path(change.__file__).parent / "shell/no_ceph.sh").read_text()
+    functions = (Path(change.__file__).parent / "shell/ceph_draining.sh").read_text()
     records = shlex.quote("\n".join(layout))
     commands = "list_pools_over pve0 size; list_pools_over pve0 min_size"
     return run_runtime(f"{functions}\nceph_layout={records}\n{commands}").splitlines()
@@ -91,26 +75,6 @@ def test_an_erasure_coded_pool_needs_a_place_for_each_chunk() -> None:
     assert list_short_erasure_pools(4) == ["cold-data (erasure-coded: no redundancy would be left)"] * 2
     assert list_short_erasure_pools(3) == ["cold-data (erasure-coded: its data would be lost)"] * 2
     assert list_short_erasure_pools(3, "choose_indep 3 host choose_indep 2 osd") == ["", ""]
-
-
-def test_monitor_and_osds_of_a_replaced_node_are_removed_before_the_new_node_joins(tmp_path: Path) -> None:
-    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2, 3), "pve2")
-    ceph = add_ceph(pve)
-    pve.set_offline("pve2")
-    for daemon in ("mon.pve2", "osd.1", "osd.3", "osd.2"):
-        ceph.run(f"mock stop {daemon}").check()
-    assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
-    status, out = pve.call("pve1", "6")
-    assert (
-        status == 78
-        and "Some Ceph data is unavailable, and may exist only on pve2" in out
-        and ceph.run("osd ls-tree pve2").stdout == "1\n3\n"
-    )
-    status, out = pve.call("pve1", "6", "anyway")
-    assert status == 0 and "These Ceph pools lack copies, and verify fails, until another node has OSDs: guests" in out
-    assert ceph.run("osd ls-tree pve2").status == 2 and "pve2" not in ceph.run("mon dump").stdout
-    wanted = CEPH_CONF.replace("[mon.pve2]\n\tpublic_addr = 10.0.0.12\n", "").replace(" 10.0.0.12 ", " ")
-    assert (pve.pve / "ceph.conf").read_text() == wanted and pve.get_due_step() == "7 pve2"
 
 
 def test_only_hosts_with_the_device_class_of_a_pool_can_take_its_data(tmp_path: Path) -> None:
@@ -166,5 +130,5 @@ def test_no_daemon_is_removed_while_one_of_that_name_is_running(tmp_path: Path) 
     pve.set_offline("pve2")
     assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
     status, output = pve.call("pve1", "6", "anyway")
-    assert status == 78 and "still running: mon.pve2 osd.3 mds.pve2\n" in output
+    assert status == 78 and "still running: mon.pve2 mds.pve2\n" in output
     assert "pve2" in ceph.run("mon dump").stdout

@@ -146,4 +146,4 @@ def test_a_replacement_waits_until_the_old_monitor_is_removed_from_ceph(user: Us
     run_cluster(user, 2, fresh="pve3")
     write_files(user.host.get_node_folder("pve1"), {"etc/pve/ceph.conf": ""})
     user.host.install_program("ceph", '#!/bin/sh\n[ "$3" = mon ] && echo "0: v2:10.0.0.3:3300/0 mon.pve3"\n')
-    assert " no_ceph pve3\n" in expect_manual_steps(user)
+    assert " no_ceph pve3 returns\n" in expect_manual_steps(user)

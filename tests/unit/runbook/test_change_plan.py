@@ -60,15 +60,16 @@ def test_a_node_that_leaves_is_emptied_removed_and_forgotten() -> None:
     parts = compare(THREE, TWO)
     facts = {"node": "pve3", "by": "pve1", "address": "10.0.0.3", "old_address": "10.0.0.3", "left": 2}
     facts |= {"back": False, "moved": False}
-    assert parts == [("leaves", facts)]
+    assert parts == [("leaves", facts), ("osds", {"by": "pve1", "nodes": ["pve3"], "joining": []})]
     assert list_steps(parts) == [
         ("1 0 pve3 empty pve3", result("empty", node="pve3")),
         ("2 1 pve1 no_device out pve3", result("no_device", node="pve3")),
         ("3 2 pve3 off pve3 10.0.0.3", result("off", node="pve3")),
         ("4 3 pve1 out pve3", result("out", node="pve3")),
         ("5 4 pve1 clean pve3  10.0.0.3", result("clean", node="pve3")),
-        ("6 5 pve1 no_ceph pve3", result("no_ceph", node="pve3")),
+        ("6 5 pve1 no_ceph pve3 ", result("no_ceph", node="pve3")),
         ("7 6 pve1 named pve3", result("named", node="pve3")),
+        ("8 6 pve1 no_osds pve3", result("no_osds", node="pve3")),
     ]
 
 
@@ -108,8 +109,9 @@ def test_no_step_waits_for_an_optional_one_and_removed_objects_wait_for_none() -
     )
     assert steps[7:] == [
         ("8 6 pve4 join pve4 pve1", result("join", node="pve4")),
-        ("9 0 pve1 gone user.cfg user:petr@pve pveum userdel petr@pve", result("gone", table="user", name="petr@pve")),
-        ("10 0 pve1 gone storage.cfg tank pvesm remove tank", result("gone", table="storage", name="tank")),
+        ("9 8 pve1 no_osds pve3 pve4", result("no_osds", node="pve3")),
+        ("10 0 pve1 gone user.cfg user:petr@pve pveum userdel petr@pve", result("gone", table="user", name="petr@pve")),
+        ("11 0 pve1 gone storage.cfg tank pvesm remove tank", result("gone", table="storage", name="tank")),
     ]  # fmt: skip
 
 
@@ -222,7 +224,7 @@ RUNNING = {number: f"10.0.0.{number}" for number in (1, 2, 3)}
 def test_the_running_cluster_gives_the_same_operations_as_its_description() -> None:
     moved, linked = THREE.replace("10.0.0.3/", "10.0.0.33/"), describe_cluster(1, 2, 3, more=OWN_LINK)
     for new in (THREE, TWO, moved, linked):
-        assert compare_running(new, RUNNING) == compare(THREE, new)[:1]
+        assert compare_running(new, RUNNING) == [part for part in compare(THREE, new) if part.kind != "comes"]
     assert compare_running(THREE, RUNNING, "pve3") == compare(THREE, THREE, "pve3")[:1]
     assert compare_running(linked, RUNNING | {2: "pve2"}) == compare(THREE, linked)
 
@@ -263,7 +265,8 @@ def test_the_folder_of_a_former_member_is_a_leftover_unless_it_holds_saved_guest
         "back": False,
         "moved": False,
     }
-    assert find_removed_node_leftovers(configuration, folders, make_view(THREE), ["pve2"]) == [("leaves", facts)]
+    leftovers = find_removed_node_leftovers(configuration, folders, make_view(THREE), ["pve2"])
+    assert leftovers == [("leaves", facts), ("osds", {"by": "pve1", "nodes": ["pve4"], "joining": ["pve3"]})]
     returning = facts | {"node": "pve3", "back": True}
     assert find_removed_node_leftovers(configuration, folders, make_view(THREE), ["pve3"]) == [("leaves", returning)]
     assert find_removed_node_leftovers(configuration, folders, make_view(describe_cluster(6)), []) == []

@@ -20,10 +20,20 @@ call_leaving() {
 }
 
 is_done_empty() {
-    is_member "$1" && has_left "$1" && return
-    # The guests of an offline node are dealt with in the step that removes it from the cluster.
-    if is_up "$1"; then [ -z "$(list_evacuation_commands "$1")" ]; else [ -z "$(list_guest_configs "$1")" ] || skipped='-'; fi
+    if is_up "$1" && ! has_left "$1"; then
+        [ -z "$(list_evacuation_commands "$1")" ]
+    elif ! is_known_to_be_empty "$1"; then
+        # Later steps deal with what an offline node has, and a new machine keeps its own.
+        skipped='-'
+    fi
 }
+
+is_known_to_be_empty() {
+    [ -z "$(list_guest_configs "$1")$(list_jobs_to "$1")" ] || return 1
+    [ -e /etc/pve/ceph.conf ] || return 0
+    read_ceph_status && [ -z "$(list_ceph_leftovers "$1")$(list_host_osds "$1")" ]
+}
+
 list_blockers_empty() {
     echo "Run these commands on $1. Also copy any backups, images and templates that you need from its local disks (pvesm status)."
     list_evacuation_commands "$1"

@@ -27,6 +27,7 @@ run() {
 # step NUMBER AFTER CONSOLE RESULT KIND ARG...: lists or runs one step. A step is due if it is not done and step AFTER
 # is. Each kind defines is_done_KIND, list_blockers_KIND (prints what must be done first) and, unless the step is
 # manual, do_KIND. All three get the ARGs. CONSOLE is the node on which to run the step, and RESULT its title.
+# is_done_KIND may set $result_details, which follow that title.
 step() {
     number=$1 after=$2 console=$3 result=$4 kind=$5
     shift 5
@@ -37,7 +38,7 @@ step() {
     fi
     update_state "$@"
     if [ -z "$asked" ]; then
-        printf '  %-5s %2s  %-8s %s\n' "$state" "$number" "$console" "$result"
+        printf '  %-5s %2s  %-8s %s\n' "$state" "$number" "$console" "$result$result_details"
         if [ "$state" = DUE ] && [ "$due" = "$number" ]; then blockers=$("list_blockers_$kind" "$@"); fi
     elif [ "$number" = "$asked" ]; then
         do_step "$@"
@@ -47,7 +48,7 @@ step() {
 # update_state ARG...: sets $state to "done", "DUE", "open" (optional), "-" (skipped, because a later step covers it),
 # or to nothing while the step waits for an earlier one.
 update_state() {
-    state='' skipped=''
+    state='' skipped='' result_details=''
     case " $undone " in
         *" $after "*) undone="$undone $number" ;;
         *)
@@ -70,14 +71,14 @@ is_optional() {
 
 # do_step ARG...: runs the requested step, unless something must be done first.
 do_step() {
-    [ "$state" != "done" ] || { echo "Step $number is already done: $result."; exit 0; }
+    [ "$state" != "done" ] || { echo "Step $number is already done: $result$result_details."; exit 0; }
     [ -z "$skipped" ] || refuse "Step $number cannot be run now; a later step covers it. See: sh $0"
     [ -n "$state" ] || refuse "Step $due must be done first, on $due_on. See: sh $0"
     step_blockers=$("list_blockers_$kind" "$@")
     [ -z "$step_blockers" ] || refuse "$step_blockers"
     "do_$kind" "$@"
     "is_done_$kind" "$@" || { echo "Step $number failed. Fix the problem shown above, then run it again." >&2; exit 1; }
-    printf '%s\n\n' "Done: $result."
+    printf '%s\n\n' "Done: $result$result_details."
     sh "$0"
     exit 0
 }

@@ -1,201 +1,152 @@
-# The step "no_ceph NODE" deletes Ceph's entries for a removed node. The first functions advise on a node that leaves.
-# change.sh calls is_done_no_ceph, list_blockers_no_ceph (prints what must be done first) and do_no_ceph with NODE.
-# $number is this step's number. $anyway is set if the administrator has added "anyway" to accept a loss of data.
+# The step "no_ceph NODE RETURNS" deletes Ceph's entries for the daemons on a removed node's boot disk. It leaves the
+# node's OSDs, which start again from their own disks. RETURNS is empty unless a machine with this name joins afterwards.
 
 # For the commands that change Ceph: a node without a monitor or OSD has no /etc/ceph/ceph.conf.
 export CEPH_CONF=/etc/pve/ceph.conf
 
-# list_ceph_layout: prints the records of the OSD tree after "tree", of the CRUSH rules after "rule", of the
-# erasure-coded pools after "erasure", and of the OSD map. These are used:
-# - tree ID HOST CLASS up|down in|out ...
-# - rule ID NAME TYPE CLASS STEP...
-# - erasure DATA-CHUNKS CODING-CHUNKS PLUGIN OVERWRITES NAME
-# - pool ID replicated|erasure SIZE MIN-SIZE RULE-ID AUTOSCALE-MODE APPLICATIONS OPTIONS NAME
-list_ceph_layout() {
-    # The empty argument omits the disk usage.
-    list_osd_tree '' | sed 's/^/tree /'
-    list_crush_rules | sed 's/^/rule /'
-    list_erasure_coding | sed -n 's/^pool /erasure /p'
-    list_osd_map
+# read_ceph_status: sets $ceph_status to the records of list_ceph_status; fails if Ceph does not answer. That takes ten
+# seconds to find out, so it is remembered.
+read_ceph_status() {
+    [ -z "${is_ceph_silent:-}" ] || return 1
+    ceph_status=$(list_ceph_status) && return
+    is_ceph_silent=yes
+    return 1
 }
 
-# count_other_osd_hosts NODE: prints how many other hosts in $ceph_layout have an OSD that may store data.
-count_other_osd_hosts() {
-    printf '%s\n' "$ceph_layout" | awk -v node="$1" '
-        $1 == "tree" && $6 == "in" && $3 != node && !seen[$3]++ { count++ }
-        END { print count + 0 }'
+# format_osd_names NODE: prints the node's OSDs on one line, as in "osd.1 osd.3".
+format_osd_names() {
+    list_host_osds "$1" | sed 's/^/osd./' | paste -s -d ' ' -
 }
 
-# list_pools_over NODE size|min_size: prints the pools whose rule selects hosts, and that need more hosts than are left
-# without the node. For a pool with a device class, only the OSDs of that class count.
-list_pools_over() {
-    printf '%s\n' "$ceph_layout" | awk -v node="$1" -v key="$2" '
-        # The class "" stands for all classes.
-        $1 == "tree" { host = $3; class = $4; is_in = ($6 == "in") }
-        $1 == "tree" && host == node { is_on_node[class]; is_on_node[""] }
-        $1 == "tree" && host != node && is_in {
-            if (!seen[host, class]++) hosts[class]++
-            if (!seen[host]++) hosts[""]++
-        }
-        # The steps name a device class as in "default~ssd". per_host is the number of copies or chunks on one host.
-        $1 == "rule" {
-            for (i = 6; i <= NF; i++) {
-                if (split($i, part, "~") > 1) class_of[$2] = part[2]
-                # A further step, such as "choose_indep 2 osd", puts several chunks on each host.
-                if ($i == "host") per_host[$2] = $(i + 1) ~ /^choose/ && $(i + 2) > 1 ? $(i + 2) : 1
-            }
-        }
-        # A pool name may contain spaces, so substr takes the rest of the line.
-        $1 == "erasure" { data_chunks[substr($0, length($1 $2 $3 $4 $5) + 6)] = $2 }
-        $1 == "pool" && $6 in per_host {
-            size = $4; min_size = $5; rule = $6
-            class = class_of[rule]
-            # The remaining hosts can hold this many copies or chunks.
-            places = hosts[class] * per_host[rule]
-            if (!(class in is_on_node) || (key == "size" ? size : min_size) <= places) next
-            name = substr($0, length($1 $2 $3 $4 $5 $6 $7 $8 $9) + 10)
-            pools = pools " " name
-            spare_chunks = $3 == "erasure" ? places - data_chunks[name] : 1
-            if (spare_chunks < 0) pools = pools " (erasure-coded: its data would be lost)"
-            if (spare_chunks == 0) pools = pools " (erasure-coded: no redundancy would be left)"
-            if (class != "") pools = pools " (class " class ", on " hosts[class] + 0 " other hosts)"
-        }
-        END { print substr(pools, 2) }'
-}
-
-# find_ceph_shortage NODE: returns whether the node has OSDs whose data the other hosts cannot take over. It sets $osds,
-# $other_hosts, $short_pools (they would lack copies) and $blocked_pools (they would be inactive).
-find_ceph_shortage() {
-    osds=$(list_host_osds "$1" | tr '\n' ' ') && osds=${osds% }
-    [ -n "$osds" ] || return 1
-    ceph_layout=$(list_ceph_layout)
-    other_hosts=$(count_other_osd_hosts "$1")
-    short_pools=$(list_pools_over "$1" size)
-    blocked_pools=$(list_pools_over "$1" min_size)
-    [ -n "$short_pools" ]
-}
-
-# explain_ceph_shortage NODE: warns if "ceph osd safe-to-destroy" can never succeed for the node's OSDs.
-explain_ceph_shortage() {
-    find_ceph_shortage "$1" || return 0
-    echo "Ceph cannot move its data off $1, so 'ceph osd safe-to-destroy' would never succeed. Other hosts with OSDs: $other_hosts." \
-        "These pools need more: $short_pools"
-    echo "  Best: first create OSDs on another node (pveceph osd create DISK), then run this again."
-    if [ -n "$blocked_pools" ]; then
-        echo "  Do not remove these OSDs before that: guests could no longer use these pools (min_size): $blocked_pools"
-    else
-        echo "  Or continue with fewer copies, with the commands below. Until another node has OSDs, verify fails, and guests" \
-            "may hang while any other node with OSDs is offline."
-    fi
-}
-
-# list_ceph_removals NODE: prints the commands that remove the node's Ceph services.
-# pveceph destroys one OSD at a time, and none that is in or up (PVE/API2/Ceph/OSD.pm, destroyosd).
-list_ceph_removals() {
-    [ -e /etc/pve/ceph.conf ] || return 0
-    # Each line is "KIND HOST ID", such as "osd pve3 5".
-    services=$(list_ceph_daemons) || { echo 'Ceph does not answer: ceph -s'; return; }
-    if ! find_ceph_shortage "$1"; then
-        for id in $(list_ceph_services osd "$1"); do
-            echo "Ceph, one after the other: ceph osd out $id; until ceph osd safe-to-destroy osd.$id; do sleep 60; done;" \
-                "systemctl stop ceph-osd@$id; pveceph osd destroy $id"
-        done
-    elif [ -z "$blocked_pools" ]; then
-        # ok-to-stop succeeds once every placement group has at least min_size copies on other OSDs.
-        echo "Ceph, with fewer copies: ceph osd out $osds; until ceph osd ok-to-stop $osds; do sleep 60; done;" \
-            "for id in $osds; do systemctl stop ceph-osd@\$id; ceph osd down \$id; pveceph osd destroy \$id; done"
-    fi
-    metadata_servers=$(list_ceph_services mds "$1")
-    # shellcheck disable=SC2086 # one argument for each server
-    if [ -n "$metadata_servers" ] && ! ask_ceph mds ok-to-stop $metadata_servers >/dev/null; then
-        echo "Ceph: CephFS would be unavailable without $1. First, on another node: pveceph mds create"
-    fi
-    for service in mon mds mgr; do
-        for id in $(list_ceph_services "$service" "$1"); do echo "Ceph: pveceph $service destroy $id"; done
-    done
-}
-
-# list_ceph_services osd|mon|mds|mgr NODE: prints the IDs that $services lists for the node.
-list_ceph_services() {
-    printf '%s\n' "$services" | awk -v kind="$1" -v node="$2" '$1 == kind && $2 == node { print $3 }'
-}
-
-# list_ceph_leftovers NODE: prints Ceph's entries for a removed node, one per line: "mon ADDRESS", "osd NUMBER", "host
-# NODE", "mds NAME".
+# list_ceph_leftovers NODE: prints "mon|mgr|mds NAME" for each of the node's daemons that Ceph or ceph.conf lists.
+# A repair of the monitor map leaves a monitor in ceph.conf only.
 list_ceph_leftovers() {
-    list_ceph_monitors | awk -v node="$1" '$1 == node { print "mon", $2 }'
-    if leftover_osds=$(list_host_osds "$1"); then
-        for leftover_osd in $leftover_osds; do echo "osd $leftover_osd"; done
-        echo "host $1"
-    fi
+    if [ -n "$(get_monitor_address "$1")" ] || read_ceph_conf | grep -q -x -F -e "mon.$1"; then echo "mon $1"; fi
+    if ask_ceph auth print-key "mgr.$1" >/dev/null; then echo "mgr $1"; fi
     # Each line is "SECTION KEY VALUE", such as "mds.pve3 host pve3".
     read_ceph_conf | awk -v node="$1" '$2 == "host" && $3 == node && sub(/^mds[.]/, "", $1) { print "mds", $1 }'
 }
 
-# list_running_leftovers NODE: prints those of its daemons that Ceph sees running. A renamed member keeps the old name
-# in its monitor and in ceph.conf.
-list_running_leftovers() {
-    list_ceph_leftovers "$1" | while read -r leftover_kind leftover_name; do
-        case $leftover_kind in
-            mon) query_ceph status | sed -n "s|^/quorum_names/[0-9]* $1\$|mon.$1|p" ;;
-            osd) list_osd_map | sed -n "s/^osd $leftover_name up .*/osd.$leftover_name/p" ;;
-            mds) list_mds | sed -n "s/^$leftover_name .*/mds.$leftover_name/p" ;;
-            *) ;;
-        esac </dev/null
-    done | paste -s -d ' ' -
+# get_monitor_address NAME: prints the monitor's address in the monitor map, or nothing.
+get_monitor_address() {
+    list_ceph_monitors | awk -v name="$1" '$1 "" == name { print $2 }'
 }
 
-# is_done_no_ceph NODE: succeeds if Ceph has no entries for the node. A dead monitor still counts towards the monitor
-# quorum, and blocks a new one.
+# is_daemon_running mon|mgr|mds NAME: succeeds if Ceph sees the daemon running.
+is_daemon_running() {
+    case $1 in
+        mon) query_ceph status | sed -n 's|^/quorum_names/[0-9]* ||p' ;;
+        mgr) list_ceph_daemons | sed -n 's/^mgr [^ ]* //p' ;;
+        *) list_mds | cut -d ' ' -f 1 ;;
+    esac | grep -x -F -e "$2" >/dev/null
+}
+
+# list_old_daemons NODE: prints the leftovers of the node's old boot disk. Once the new machine has joined, those are
+# the stopped daemons for which it has no directory. Fails if it cannot be asked.
+list_old_daemons() {
+    if ! is_member "$1"; then
+        list_ceph_leftovers "$1"
+        return
+    fi
+    list_ceph_leftovers "$1" | while read -r daemon_kind daemon_name; do
+        if is_daemon_running "$daemon_kind" "$daemon_name"; then continue; fi
+        local_daemons=$(list_local_daemons "$1" "$daemon_kind") || exit 1
+        printf '%s\n' "$local_daemons" | grep -q -x -F -e "$daemon_name" || echo "$daemon_kind $daemon_name"
+    done
+}
+
+# list_local_daemons MEMBER mon|mgr|mds: prints the names of the daemons of that kind that have a directory on the
+# member. Fails if it cannot be asked.
+list_local_daemons() {
+    is_up "$1" || return 1
+    daemon_folders=$(echo "[ ! -d /var/lib/ceph/$2 ] || ls /var/lib/ceph/$2" | pipe_to_node "$1" sh 2>/dev/null) ||
+        return 1
+    printf '%s\n' "$daemon_folders" | sed -n 's/^ceph-//p'
+}
+
+# is_done_no_ceph NODE RETURNS: a dead monitor still counts towards the monitor quorum, and blocks a new one.
 is_done_no_ceph() {
-    is_member "$1" || [ ! -e /etc/pve/ceph.conf ] || { list_ceph_status >/dev/null && [ -z "$(list_ceph_leftovers "$1")" ]; }
+    [ -e /etc/pve/ceph.conf ] || return 0
+    if ! read_ceph_status || ! old_daemons=$(list_old_daemons "$1"); then
+        is_member "$1" || return 1
+        skipped='-'
+        return 0
+    fi
+    kept_osds=$(format_osd_names "$1")
+    if [ -n "$kept_osds" ] && [ -n "${2:-}" ]; then result_details="; its OSDs are kept: $kept_osds"; fi
+    [ -z "$old_daemons" ]
 }
 
 list_blockers_no_ceph() {
-    if ! ceph_status=$(list_ceph_status); then
-        echo 'Ceph does not answer. See: ceph -s'
+    if ! read_ceph_status; then
+        explain_silent_ceph
         return
     fi
-    running_daemons=$(list_running_leftovers "$1")
-    if [ -n "$running_daemons" ]; then
-        echo "These Ceph daemons of $1 are still running: $running_daemons"
-        echo "If $1 was just powered off, wait until Ceph notices. If it is a member's former name, skip this step."
-    elif [ -z "$anyway" ] && printf '%s\n' "$ceph_status" | grep -q -e '^check PG_AVAILABILITY '; then
-        echo "Some Ceph data is unavailable, and may exist only on $1 (PG_AVAILABILITY). See: ceph health detail"
-        echo "Start $1 to recover it, if possible. To accept the data loss: sh $0 $number anyway"
-    fi
+    running_daemons=$(list_old_daemons "$1" | while read -r daemon_kind daemon_name; do
+        if is_daemon_running "$daemon_kind" "$daemon_name"; then printf ' %s' "$daemon_kind.$daemon_name"; fi
+    done)
+    explain_running_daemons "$1" "$running_daemons"
+}
+
+# explain_running_daemons NODE DAEMONS: a renamed member keeps its old name in its monitor and in ceph.conf.
+explain_running_daemons() {
+    [ -n "$2" ] || return 0
+    echo "These Ceph daemons of $1 are still running:$2"
+    echo "If $1 was just powered off, wait until Ceph notices. If it is a member's former name, skip this step."
 }
 
 do_no_ceph() {
-    if find_ceph_shortage "$1"; then
-        echo "These Ceph pools lack copies, and verify fails, until another node has OSDs: $short_pools"
-    fi
     # Complete the list first, because the removals change what it is read from.
-    leftovers=$(list_ceph_leftovers "$1")
-    printf '%s\n' "$leftovers" | while read -r leftover_kind what; do
-        case $leftover_kind in
-            '') ;;
-            osd) run ceph osd purge "$what" --yes-i-really-mean-it ;;
-            host) run ceph osd crush remove "$what" ;;
-            mds) run ceph auth del "mds.$what" && remove_mds_from_config "$what" ;;
-            *) run ceph mon remove "$1" && remove_monitor_from_config "$1" "$what" ;;
+    old_daemons=$(list_old_daemons "$1") || return
+    printf '%s\n' "$old_daemons" | while read -r daemon_kind daemon_name; do
+        case $daemon_kind in
+            mon) remove_monitor "$daemon_name" ;;
+            mgr) run ceph auth del "mgr.$daemon_name" ;;
+            mds) run ceph auth del "mds.$daemon_name" && remove_mds_from_config "$daemon_name" ;;
+            *) ;;
         esac </dev/null
     done
 }
 
-# remove_monitor_from_config NODE ADDRESS: pveceph can do this only on the node itself (PVE/API2/Ceph/MON.pm,
-# destroymon).
-remove_monitor_from_config() {
-    awk -v section="[mon.$1]" -v address="$2" '
+# remove_monitor NAME: pveceph can do this only on the node itself (PVE/API2/Ceph/MON.pm, destroymon).
+remove_monitor() {
+    monitor_address=$(get_monitor_address "$1")
+    if [ -n "$monitor_address" ]; then
+        run ceph mon remove "$1" || return
+    else
+        monitor_address=$(read_ceph_conf | awk -v section="mon.$1" '$1 == section && $2 == "public_addr" { print $3 }')
+    fi
+    # Without an answer from Ceph, ceph.conf stays as it is.
+    remaining_monitors=$(list_ceph_monitors | awk -v name="$1" '$1 "" != name { printf " %s", $2 }')
+    [ -n "$remaining_monitors" ] || return 1
+    print_config_without_monitor "$1" "$monitor_address" "$remaining_monitors" </etc/pve/ceph.conf >/etc/pve/ceph.conf.new &&
+        run mv /etc/pve/ceph.conf.new /etc/pve/ceph.conf
+}
+
+# print_config_without_monitor NAME ADDRESS OTHER-ADDRESSES <CONFIG: if mon_host had only this monitor, it gets the other
+# ones. With an empty mon_host, pveceph would create a new, empty cluster (createmon).
+print_config_without_monitor() {
+    awk -v section="[mon.$1]" -v address="$2" -v others="$3" '
+        # An entry is ADDRESS, ADDRESS:PORT, or a vector such as [v2:ADDRESS:3300/0,v1:ADDRESS:6789/0].
+        function get_address(entry) {
+            sub(/^\[?v[12]:/, "", entry)
+            if (sub(/^\[/, "", entry)) sub(/\].*/, "", entry)
+            else if (entry ~ /^[0-9.]+:/ && entry ~ /[.]/) sub(/:.*/, "", entry)
+            return entry
+        }
         /^[ \t]*\[/ { inside = $1 == section }
         inside { next }
         /^[ \t]*mon[ _]host[ \t]*=/ {
-            count = split(substr($0, index($0, "=") + 1), host, /[ \t,;]+/)
-            $0 = substr($0, 1, index($0, "="))
+            value = substr($0, index($0, "=") + 1)
+            gsub(/,v1:/, "|v1:", value)
+            count = split(value, entries, /[ \t,;]+/)
+            kept = ""
             for (i = 1; i <= count; i++)
-                if (host[i] != "" && host[i] != address && host[i] != "[" address "]") $0 = $0 " " host[i]
+                if (entries[i] != "" && get_address(entries[i]) != get_address(address)) kept = kept " " entries[i]
+            gsub(/[|]/, ",", kept)
+            $0 = substr($0, 1, index($0, "=")) (kept == "" ? others : kept)
         }
-        { print }' /etc/pve/ceph.conf >/etc/pve/ceph.conf.new && run mv /etc/pve/ceph.conf.new /etc/pve/ceph.conf
+        { print }'
 }
 
 # remove_mds_from_config NAME: its section would keep pveceph from creating a metadata server of that name again

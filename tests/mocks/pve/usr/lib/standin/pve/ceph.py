@@ -8,7 +8,7 @@ import uuid
 from pathlib import Path
 
 from . import cephdisks, command
-from .cephmon import Ceph
+from .cephmon import Ceph, get_monitor_address
 from .settings import die, nodename
 
 SETTINGS = command.PVE / "ceph.conf"
@@ -20,12 +20,16 @@ def main(words: list[str]) -> None:
     """Runs one pveceph command."""
     if words[:1] == ["init"]:
         return _init(words[1:])
+    if words[:2] == ["osd", "destroy"]:
+        return _destroy_osd(words[2], cleanup="--cleanup" in words)
     if words[1:2] != ["create"] or words[0] not in ("mon", "mgr", "mds", "osd", "pool", "fs"):
         die(f"ERROR: unknown command\n{USAGE}\n")
     if not SETTINGS.exists():
         die(f"pveceph configuration not initialized - missing '{SETTINGS}'\n")
     if (words[0] != "mon" or _has_monitors()) and not Ceph().has_quorum():
         die("Could not connect to ceph cluster despite configured monitors\n")
+    if words[0] in ("mon", "mgr", "osd"):
+        _link_settings()
     calls = {
         "mon": _create_monitor,
         "mgr": _create_manager,
@@ -50,19 +54,40 @@ def _init(words: list[str]) -> None:
     # PVE::Ceph::Tools, get_or_create_admin_keyring.
     command.store("priv/ceph.client.admin.keyring", "[client.admin]\n\tkey = mock\n")
     (command.PVE / "ceph").mkdir(exist_ok=True)
+    _link_settings()
+
+
+def _link_settings() -> None:
+    """PVE::Ceph::Tools, setup_pve_symlinks."""
+    link = cephdisks.LOCAL_SETTINGS
+    if link.is_symlink():
+        return
+    if link.exists():
+        die(f"file '{link}' already exists and is not a symlink to {SETTINGS}\n")
+    link.parent.mkdir(exist_ok=True)
+    link.symlink_to(SETTINGS)
+
+
+def _list_monitor_addresses() -> list[str]:
+    return " ".join(re.findall(r"mon_host =(.*)", SETTINGS.read_text())).split()
 
 
 def _has_monitors() -> bool:
-    return SETTINGS.exists() and "mon_host" in SETTINGS.read_text()
+    return bool(_list_monitor_addresses()) or "[mon." in SETTINGS.read_text()
 
 
 def _create_monitor(words: list[str]) -> None:
     if (DATA / f"mon/ceph-{nodename()}").exists():
         die(f"monitor '{nodename()}' already exists\n")
-    is_first = not _has_monitors()
+    is_first, address, addresses = not _has_monitors(), get_monitor_address(nodename()), _list_monitor_addresses()
+    if address in addresses:
+        die(f"monitor address '{address}' already in use\n")
+    command.store("priv/ceph.mon.keyring", "[mon.]\n\tkey = mock\n")
     _create_daemon("mon")
+    text = re.sub(r"\tmon_host =.*\n", "", SETTINGS.read_text())
+    text = text.replace("[global]\n", f"[global]\n\tmon_host = {' '.join([*addresses, address])}\n")
+    command.store("ceph.conf", f"{text}[mon.{nodename()}]\n\tpublic_addr = {address}\n")
     if is_first:
-        command.store("ceph.conf", SETTINGS.read_text() + "\tmon_host = 10.0.0.251\n")
         _create_daemon("mgr")
 
 
@@ -111,6 +136,18 @@ def _create_osd(words: list[str]) -> None:
         if f"{role}_dev" in found
     ]
     cephdisks.create_osd(disk, re.findall(r"fsid = (.*)", SETTINGS.read_text())[0], volumes)
+
+
+def _destroy_osd(number: str, *, cleanup: bool) -> None:
+    """destroyosd. It needs none of the OSD's disks, but the cleanup fails without them."""
+    ceph = Ceph()
+    osd = ceph.find_osd(number)
+    if osd["in"] or osd["up"]:
+        die(f"osd is in use ({'in' if osd['in'] else 'up'} == 1)\n")
+    ceph.purge_osd(number)
+    ceph.save()
+    if cleanup and not cephdisks.remove_volumes(osd["uuid"]):
+        die("invalid path: journal\n")
 
 
 def _create_pool(words: list[str]) -> None:

@@ -4,6 +4,7 @@ tests/lab/test_ceph.py interrupts the real programs at the same stages.
 """
 
 import json
+import re
 import subprocess
 import uuid
 from pathlib import Path
@@ -16,6 +17,7 @@ from .settings import die, nodename
 
 INTERRUPT = Path("/var/lib/standin/interrupt-osd-create")
 """If this file exists, the creation of an OSD ends after the stage that it names."""
+LOCAL_SETTINGS = Path("/etc/ceph/ceph.conf")
 
 
 def install_unit(name: str, daemon: str = "") -> None:
@@ -76,7 +78,7 @@ def create_osd(path: str, fsid: str, volumes: list[SharedVolume]) -> None:
         "group": f"ceph-{uuid.uuid4()}",
         "volume": f"osd-block-{osd_uuid}",
         "shared-tags": None,
-        "tags": f"{tags}block",
+        "tags": "".join(f"ceph.{volume.role}_uuid={volume.name}," for volume in volumes) + f"{tags}block",
         "formatted": True,
     }
     for stage, value in stages.items():
@@ -93,12 +95,29 @@ def create_osd(path: str, fsid: str, volumes: list[SharedVolume]) -> None:
 
 def activate_osd(number: str, osd_uuid: str) -> None:
     """ceph_volume/devices/lvm/activate.py, activate_bluestore."""
-    if not any(disk.get("formatted") and osd_uuid in disk["tags"] for _, disk in list_disks()):
+    disks = [disk for _, disk in list_disks()]
+    data = next((disk for disk in disks if disk.get("formatted") and osd_uuid in disk["tags"]), None)
+    if data is None:
         die("-->  RuntimeError: command returned non-zero exit status: 1\n", 1)
+    if not LOCAL_SETTINGS.exists():
+        die(f"-->  ConfigurationError: Unable to load expected Ceph config at: {LOCAL_SETTINGS}\n", 1)
+    Path(f"/var/lib/ceph/osd/ceph-{number}").mkdir(parents=True, exist_ok=True)
+    for role, name in re.findall(r"ceph\.(db|wal)_uuid=([^,]*)", data["tags"]):
+        if not any(name in disk.get("shared", {}) for disk in disks):
+            die(f"-->  RuntimeError: could not find {role} with uuid {name}\n", 1)
     install_unit(f"ceph-volume@lvm-{number}-{osd_uuid}")
     install_unit(f"ceph-osd@{number}", f"osd.{number}")
     systemctl("enable", f"ceph-volume@lvm-{number}-{osd_uuid}")
     systemctl("start", f"ceph-osd@{number}")
+
+
+def remove_volumes(osd_uuid: str) -> bool:
+    """`ceph-volume lvm zap --destroy` for one OSD. Returns whether it had any volume."""
+    disks = [(device, disk) for device, disk in list_disks() if osd_uuid in json.dumps(disk)]
+    for device, disk in disks:
+        kept = {name: volume for name, volume in disk.get("shared", {}).items() if osd_uuid not in volume["tags"]}
+        write_disk(device, disk | {"shared": kept} if kept else {"data": True})
+    return bool(disks)
 
 
 def ceph_volume(words: list[str]) -> None:

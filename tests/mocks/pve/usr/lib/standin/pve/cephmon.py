@@ -1,7 +1,8 @@
 """The `ceph` command: a model of what Ceph's monitors and manager know. tests/contracts/in_lab/test_ceph.py states its behaviour.
 
 The model is a JSON file: $CEPH_MOCK, or a file in /etc/pve, where every node sees it. The module imports nothing of the
-other mocks, so tests without a sandbox can run it as a program. `ceph mock add|start|stop DAEMON` replaces the daemons.
+other mocks, so tests without a sandbox can run it as a program. `ceph mock add|start|stop DAEMON` replaces the daemons,
+and `ceph mock remove mon.NAME` the repair of the monitor map.
 Every pool has one copy on each host, and data moves at once. Each OSD holds 1 GiB, and has the class hdd unless
 `ceph mock class HOST CLASS` has given its host another.
 """
@@ -10,6 +11,7 @@ import json
 import os
 import re
 import sys
+import time
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -18,6 +20,7 @@ ENOENT, EBUSY, EINVAL, ENOTEMPTY = 2, 16, 22, 39
 PERMANENT_FLAGS = ["sortbitwise", "recovery_deletes", "purged_snapdirs", "pglog_hardlimit"]
 OSD_KIB = 1 << 20
 RULES = [{"name": "replicated_rule", "domain": "host", "class": ""}, {"name": "by_osd", "domain": "osd", "class": ""}]
+MANAGER_COMMANDS = (["osd", "purge"], ["osd", "safe-to-destroy"])
 Item = dict[str, Any]
 
 
@@ -29,6 +32,11 @@ def fail(status: int, message: str) -> NoReturn:
     raise CephError(message, status)
 
 
+def get_monitor_address(node: str) -> str:
+    """Node pveN has the address 10.0.0.1N, as in the lab."""
+    return f"10.0.0.1{node[3:]}"
+
+
 class Ceph:
     """The cluster. mons, mgrs, mdss: {host: whether it runs}; hosts: the CRUSH buckets; classes: {host: device class}."""
 
@@ -37,9 +45,12 @@ class Ceph:
         self.loaded = STATE.read_text() if STATE.exists() else json.dumps(empty)
         self.state = {"mdss": {}, "file_systems": [], "rules": list(RULES), "classes": {}} | json.loads(self.loaded)
         self.mdss, self.file_systems, self.rules = self.state["mdss"], self.state["file_systems"], self.state["rules"]
-        self.loaded = json.dumps(self.state)
         self.mons, self.mgrs, self.osds = self.state["mons"], self.state["mgrs"], self.state["osds"]
         self.hosts, self.pools, self.flags = self.state["hosts"], self.state["pools"], self.state["flags"]
+        # A manager's key stays until it is deleted, and its last report until another manager is active.
+        self.keys = self.state.setdefault("keys", [f"mgr.{name}" for name in self.mgrs])
+        self.state["reported_pgs"] = self.count_pgs()
+        self.loaded = json.dumps(self.state)
 
     def save(self) -> None:
         if (text := json.dumps(self.state)) != self.loaded:
@@ -49,6 +60,9 @@ class Ceph:
 
     def has_quorum(self, without: str = "") -> bool:
         return sum(up for name, up in self.mons.items() if name != without) > len(self.mons) / 2
+
+    def has_manager(self) -> bool:
+        return any(self.mgrs.values())
 
     def find_osd(self, word: str) -> Item:
         found = [osd for osd in self.osds if str(osd["id"]) == word.removeprefix("osd.")]
@@ -110,6 +124,8 @@ class Ceph:
         return "active+clean" if self.count_hosts("in") >= pool["size"] else "active+clean+remapped"
 
     def count_pgs(self) -> dict[str, int]:
+        if not self.has_manager():
+            return dict(self.state.get("reported_pgs", {}))
         counts: dict[str, int] = {}
         for pool in self.pools:
             state = self.get_pg_state(pool)
@@ -123,10 +139,11 @@ class Ceph:
         inactive = sum(count for state, count in self.count_pgs().items() if "active" not in state)
         checks = {
             "MON_DOWN": mons and f"{mons}/{len(self.mons)} mons down",
-            "MGR_DOWN": not any(self.mgrs.values()) and "no active mgr",
+            "MGR_DOWN": not self.has_manager() and "no active mgr",
             "OSD_DOWN": osds and f"{osds} osds down",
             "OSDMAP_FLAGS": self.flags and f"{','.join(self.flags)} flag(s) set",
             "PG_AVAILABILITY": inactive and f"Reduced data availability: {inactive} pgs inactive",
+            "OBJECT_UNFOUND": self.state.get("unfound") and f"{self.state['unfound']} objects unfound",
             "POOL_FULL": any(pool["full"] for pool in self.pools) and "1 pool(s) full",
             "TOO_FEW_OSDS": len(self.osds) < 3 and f"OSD count {len(self.osds)} < osd_pool_default_size 3",
             "OSD_OUT_OF_ORDER_FULL": self.state["nearfull"] > 0.9 and "full ratio(s) out of order",
@@ -149,7 +166,7 @@ class Ceph:
             "monmap": {"num_mons": len(self.mons)},
             "osdmap": {"num_osds": len(self.osds), **{f"num_{key}_osds": sum(osd[key] for osd in self.osds) for key in ("up", "in")}},
             "pgmap": by_state | {"num_pgs": sum(pgs.values()), "num_pools": len(self.pools)},
-            "mgrmap": {"available": any(self.mgrs.values()), "num_standbys": max(0, sum(self.mgrs.values()) - 1)},
+            "mgrmap": {"available": self.has_manager(), "num_standbys": max(0, sum(self.mgrs.values()) - 1)},
         }  # fmt: skip
 
     def show_health(self) -> tuple[str, Any]:
@@ -280,17 +297,20 @@ class Ceph:
         return json.dumps(rules, indent=4), rules
 
     def show_monitors(self) -> tuple[str, Any]:
-        """Node pveN has the address 10.0.0.1N, as in the lab."""
-        mons = [{"rank": rank, "name": name, "ip": f"10.0.0.1{name[3:]}"} for rank, name in enumerate(self.mons)]
+        mons = [{"rank": rank, "name": name, "ip": get_monitor_address(name)} for rank, name in enumerate(self.mons)]
         lines = ["{rank}: [v2:{ip}:3300/0,v1:{ip}:6789/0] mon.{name}".format(**mon) for mon in mons]
         return "\n".join(["epoch 3", *lines]), {"mons": [{"rank": mon["rank"], "name": mon["name"]} for mon in mons]}
 
     def show_nodes(self) -> tuple[str, Any]:
         osds = {host: numbers for host in self.hosts if (numbers := self.show_osds_of(host)[1])}
-        nodes = {"mon": {name: [name] for name in self.mons}, "osd": osds, "mgr": {name: [name] for name in self.mgrs}}
+        managers = {name: [name] for name, up in self.mgrs.items() if up}
+        nodes = {"mon": {name: [name] for name in self.mons}, "osd": osds, "mgr": managers}
         if servers := self.assign_mds():
             nodes["mds"] = {name: [name] for name, _, _ in servers}
         return json.dumps(nodes, indent=4), nodes
+
+    def show_key(self, entity: str) -> tuple[str, Any]:
+        return ("mock", None) if entity in self.keys else fail(ENOENT, f"Error ENOENT: don't have {entity}")
 
     def check_osds_may_stop(self, words: str) -> None:
         """DaemonServer::_check_offlines_pgs."""
@@ -362,7 +382,12 @@ class Ceph:
             fail(ENOTEMPTY, "Error ENOTEMPTY: (39) Directory not empty")
         self.hosts.remove(host)
 
+    def delete_key(self, entity: str) -> None:
+        self.keys[:] = [key for key in self.keys if key != entity]
+
     def control_daemon(self, verb: str, kind: str, name: str, host: str | None) -> None:
+        if kind == "mgr" and verb != "stop" and f"mgr.{name}" not in self.keys:
+            self.keys.append(f"mgr.{name}")
         if kind != "osd":
             self.state[f"{kind}s"][name] = verb != "stop"
         elif verb == "stop":
@@ -403,7 +428,11 @@ class Ceph:
             "fs ls": self.show_file_systems,
             "fs dump": self.show_fs_map,
             r"fs new (\S+) (\S+) (\S+)": self.create_file_system,
-            r"fs fail \S+|auth del \S+": lambda: None,
+            r"fs fail \S+": lambda: None,
+            r"auth print-key (\S+)": self.show_key,
+            r"auth del (\S+)": self.delete_key,
+            r"mock unfound (\d+)": lambda count: self.state.update(unfound=int(count)),
+            r"mock remove mon\.(\S+)": self.mons.__delitem__,
             r"fs rm (\S+) --yes-i-really-mean-it": self.remove_file_system,
             "mds metadata": lambda: ("", [{"name": name, "hostname": name} for name, _, _ in self.assign_mds()]),
             "mds ok-to-stop (.+)": self.check_mds_may_stop,
@@ -436,6 +465,10 @@ def main(words: list[str]) -> int:
                 "Error initializing cluster client: ObjectNotFound('RADOS object not found (error calling conf_read_file)')",
             )
         ceph = Ceph()
+        # The client waits silently until a manager can take these commands.
+        while command[:2] in MANAGER_COMMANDS and ceph.has_quorum() and not ceph.has_manager():
+            time.sleep(0.2)
+            ceph = Ceph()
         output = ceph.run(" ".join(command))
     except CephError as error:
         print(error.args[0], file=sys.stderr)
