@@ -19,6 +19,9 @@ CREATE_RULE = f"{OSD_COMMAND} crush rule create-replicated replicated_ssd defaul
 CREATE_ON_SSD = "timeout 300 pveceph pool create vm --crush_rule replicated_ssd --pg_autoscale_mode on --pg_num 32"
 WANT_POOL = "want_ceph_pool_settings vm ${kind:-rbd} ${wanted:-}"
 DEGRADED = "status_records='pgs degraded 1 undersized'"
+SIMILAR_POOL = """list_pool_tuning() {
+    printf 'pg_num=%s pg_num_min=0 target_size_bytes=0 target_size_ratio=0 %s\\n' 64 'vm old' "$pg_num" vm
+}"""
 COMPLETES = "begin_ceph_services; changes=1; made_by_or_completed pve2"
 
 
@@ -117,6 +120,10 @@ def test_a_pool_gets_more_copies_only_if_they_are_known_to_fit(tmp_path: Path, c
         ),
         "autoscaler": ("wanted=pg_autoscale_mode=off effect=autoscale=off", [f"{SET} pg_autoscale_mode off"]),
         "placement groups": ("autoscale=off wanted='pg_autoscale_mode=off pg_num=64'", [f"{SET} pg_num 64"]),
+        "placement groups of a similar name": (
+            f"autoscale=off wanted='pg_autoscale_mode=off pg_num=64'; {SIMILAR_POOL}",
+            [f"{SET} pg_num 64"],
+        ),
     }
 )
 def test_other_settings_change_only_if_the_data_stays_available(tmp_path: Path, change: str, events: list[str]) -> None:

@@ -26,6 +26,7 @@ MOCKS = """
     plan1='save "change access object a"' plan2=save
 """
 NEEDS_PASSWORD = "apply1='echo secret user/anna@pve >receipt'"
+NEEDS_TOKEN = NEEDS_PASSWORD + "; prompt_secret() { secret_form=token; }; read_typed_answer() { echo token >>calls; }"
 FURTHER_CHANGE = """plan2='save "change access object b"'"""
 
 
@@ -49,6 +50,8 @@ def run_ask(folder: Path, setup: str, options: str = "") -> tuple[list[str], int
         ("apply1='return 2'", "plan question apply verify", 2),
         (NEEDS_PASSWORD, "plan question apply secret plan verify", 0),
         (f"{NEEDS_PASSWORD} secret1=false", "plan question apply secret secret plan verify", 0),
+        (f"{NEEDS_TOKEN}; secret1=true", "plan question apply secret token plan verify", 0),
+        (f"{NEEDS_TOKEN}; secret1=false", "plan question apply secret secret token plan verify", 0),
         (f"{NEEDS_PASSWORD} skips=yes verify1=false", "plan question apply verify", 1),
         (f"{NEEDS_PASSWORD} plan2=$plan1", "plan question apply secret plan apply verify", 0),
         (f"{NEEDS_PASSWORD} plan2=false", "plan question apply secret plan", 1),

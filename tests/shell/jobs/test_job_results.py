@@ -107,6 +107,11 @@ HISTORIES = {
     "saved by a task that has failed": (STOPPED, [PARTLY, Task(150, "job errors", saved=(100,))], ""),
     "log was removed": (STOPPED, [], "100, 1000"),
     "state is late": ({"state": "started", "upid": FAILED.upid}, [PARTLY], "100"),
+    "state is late, and the log is empty": (
+        {"state": "started", "upid": FAILED.upid},
+        [Task(100, "can't acquire lock", "")],
+        "100, 1000",
+    ),
     "starting after a failure": ({"state": "starting", "time": RUNNING.start}, [PARTLY], "100"),
     "running after a failure": (STARTED, [PARTLY, RUNNING], "100"),
     "waiting for the lock after a failure": (STARTED, [PARTLY, RUNNING._replace(options="")], "100"),

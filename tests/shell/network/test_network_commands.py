@@ -326,3 +326,8 @@ MESSAGE_KEYS = {key for _, keys in MESSAGE_CASES.values() for key in keys.split(
 def test_exactly_these_messages_are_printed(tmp_path: Path, commands: str, keys: str) -> None:
     output = NetworkShell(tmp_path).run(commands).stdout
     assert {key for key in MESSAGE_KEYS if has_script_message(output, key)} == set(keys.split()), output
+
+
+def test_the_log_of_a_network_change_has_each_command(tmp_path: Path) -> None:
+    result = NetworkShell(tmp_path).run("fails ifreload; logged ifreload -a")
+    assert (result.status, result.stderr.splitlines()[:1]) == (1, ["+ ifreload -a"])

@@ -187,3 +187,13 @@ def test_alt_reboots_only_with_one_working_network_manager(tmp_path: Path, case:
         node.mock(program, """echo '[{"ifname": "br0", "ifalias": "vlan_filtering 1"}]'""")
     healthy = succeed("getent", "describe_etcnet_files", "compare_interfaces_file", "ifreload", "get_next_kernel")
     case.check(node, "run_reboot", healthy + deny("has_interfaces_keyword"))
+
+
+@for_cases(
+    Case("complete", DONE),
+    Case("packages are left", FAILED, state="kind=small", text="Some packages were not installed"),
+    Case("updates remain after a repair without the lock", DONE, state='kind=small; rm "$lock"'),
+    Case("repair has failed without the lock", FAILED, state='kind=repair; rm "$lock"', text="not be configured"),
+)
+def test_only_an_update_must_install_all_packages(tmp_path: Path, case: Case) -> None:
+    case.check(create_node(tmp_path), "require_complete_installation")

@@ -105,6 +105,8 @@ def test_hosts_address_may_be_another_address_of_the_same_node(tmp_path: Path) -
     assert list_codes(tmp_path, text) == []
     other = text.replace('hosts_address = "10.9.0.2"', 'hosts_address = "10.9.0.1"')
     assert list_codes(tmp_path, other) == ["PVE310"]
+    loopback = text.replace('hosts_address = "10.9.0.2"', 'hosts_address = "127.0.0.1"')
+    assert list_codes(tmp_path, loopback) == ["PVE303"]
 
 
 def test_interface_cycle_through_a_vlan_is_reported(tmp_path: Path) -> None:
