@@ -2,9 +2,6 @@
 # Ceph, set up with pveceph. Nothing is removed, and only empty disks are used, because an OSD erases its disk.
 # $maker is the node whose script makes the current change, and $thing is the name of that change in the output.
 # CHAPTER ceph {{ digest }}
-{!# "make_so TEST COMMAND..." runs the command in apply unless the test succeeds; other runs report the difference.
-    change_thing does the same without a test. leave_to_people reports a manual task unless the command at its end
-    succeeds, and shows $actual as the value found. #!}
 
 # need_ceph PROGRAM PACKAGE...: requires that this Ceph program is installed, or that this run installs it. On Debian,
 # the advice names $ceph_packages and $ceph_install.

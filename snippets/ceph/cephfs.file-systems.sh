@@ -1,9 +1,7 @@
 # --- File systems. "pveceph fs create" needs a standby metadata server. It creates the pools NAME_data and
 # NAME_metadata and then the file system, and refuses to run if either pool exists (PVE/API2/Ceph/FS.pm, createfs).
 # The functions work on the file system $cephfs. $waiting_file_systems lists those that Ceph is not ready for.
-{!# change_thing runs its command in apply, and succeeds only then. Other runs report $thing with the diff in
-    $thing_lacks. "conditionally" changes nothing: it lists a function's changes in the plan as possible. $mds_map
-    has a line "NAME STATE FILE-SYSTEM" for each metadata server. #!}
+{!# $mds_map has a line "NAME STATE FILE-SYSTEM" for each metadata server. #!}
 
 # want_cephfs NAME: ensures that the file system exists.
 want_cephfs() {

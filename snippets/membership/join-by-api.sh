@@ -3,8 +3,6 @@
 # $member_print is the fingerprint to expect: that of --fingerprint, or else $stated_print, that of the description.
 # A failed test sets $wrong to the fault and $wrong_do to the fix. The chapter "joining" lists the member's state lines.
 # CHAPTER join-by-api {{ digest }}
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". $bad counts the failures so far. #!}
 
 # want_joined_by_api ADDRESS MEMBER FINGERPRINT [OPTION...]: ensures that this node is in the cluster, by joining
 # through the member's API.

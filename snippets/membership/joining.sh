@@ -10,9 +10,7 @@
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
 # CHAPTER joining {{ digest }}
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". The step sets $own_address and $own_links to this node's described address and corosync link
-    numbers. #!}
+{!# The step sets $own_address and $own_links to this node's described address and corosync link numbers. #!}
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.

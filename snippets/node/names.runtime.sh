@@ -1,9 +1,8 @@
 # --- Host names.
 # $future_addresses has the node's addresses after a network change that check has reported, as ADDRESS/PREFIX. The step
 # sets $further_addresses to the other described addresses of the nodes, as NAME=ADDRESS.
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". want_content takes a text with a final "x", which protects trailing newlines and shows that the
-    text is complete. Its arguments '' and "edited" give no mode, and mark a file that also has lines of others. #!}
+{!# want_content takes a text with a final "x", which protects trailing newlines and shows that the text is complete.
+    Its arguments '' and "edited" give no mode, and mark a file that also has lines of others. #!}
 
 # want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
 # way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback

@@ -1,8 +1,7 @@
 # ---------------------------------------------------------------------------
 # An /etc/hosts that the administrator manages.
 # CHAPTER unmanaged-hosts {{ digest }}
-{!# The functions only test the file. Their input lines are "ADDRESS FQDN SHORT-NAME". $call is the command, such as
-    check, apply or verify. $phase is "need" while the requirements are tested, and then "want". #!}
+{!# The functions only test the file. Their input lines are "ADDRESS FQDN SHORT-NAME". #!}
 
 # need_no_other_hosts_entry NAME ADDRESS: requires that /etc/hosts gives this node no other address.
 need_no_other_hosts_entry() {

@@ -13,7 +13,6 @@ import pytest
 
 from helpers.shell_runner import ShellResult, ShellRunner
 
-Case = tuple[str, list[str]]
 DISK, OTHER_DISK = "/dev/disk/a", "/dev/disk/b"
 STOPPED = "exit 1"
 
@@ -94,6 +93,6 @@ class StorageNode(ShellRunner):
         return super()._move_paths(text.replace(' -b "', ' -f "').replace("/proc/self/mounts", "/proc/mounts"))
 
 
-def for_each_case(cases: dict[str, Case]) -> pytest.MarkDecorator:
+def for_each_case(cases: dict[str, tuple[str, list[str]]]) -> pytest.MarkDecorator:
     """Runs a test with the `change` and the `events` of each named case."""
     return pytest.mark.parametrize(("change", "events"), cases.values(), ids=list(cases))

@@ -38,16 +38,6 @@ call_apt() { shift; apt-get "$@"; }
 """
 
 
-def succeed(*functions: str) -> str:
-    """Returns shell code that makes these functions succeed, without output or effect."""
-    return "".join(f"{function}() {{ true; }}\n" for function in functions)
-
-
-def deny(*functions: str) -> str:
-    """Returns shell code that makes these functions fail."""
-    return "".join(f"{function}() {{ false; }}\n" for function in functions)
-
-
 def answer(**outputs: str) -> str:
     """Returns shell code that makes each function print a text."""
     return "".join(f"{function}() {{ say {shlex.quote(text)}; }}\n" for function, text in outputs.items())
@@ -64,7 +54,7 @@ def note(*lines: str) -> str:
 
 
 @dataclass(frozen=True)
-class Case:
+class UpdateCase:
     """One run of a function on pve1, which holds the update lock.
 
     - `changes`: a part of each state-changing command that must run, in order. No other one may run.
@@ -97,7 +87,7 @@ class Case:
         return result
 
 
-def for_cases(*cases: Case) -> pytest.MarkDecorator:
+def for_cases(*cases: UpdateCase) -> pytest.MarkDecorator:
     return pytest.mark.parametrize("case", cases, ids=[case.name for case in cases])
 
 

@@ -16,7 +16,7 @@ from pvegen.commands.workflow.verification import verify_nodes
 from pvegen.node_output.receipts.parser import parse_receipt
 
 
-class Case(NamedTuple):
+class StatusCase(NamedTuple):
     """`applied` has lines of the first selected node's apply receipt, and `verified` those of each verify receipt."""
 
     status: int
@@ -28,23 +28,25 @@ class Case(NamedTuple):
 
 
 CASES = {
-    "a failure": Case(1),
-    "a task in that step, on any node": Case(4, applied=report_task()),
-    "a task in another step": Case(1, applied=report_task(), verified=report_failure(step="time")),
-    "only a task": Case(4, verified=report_task()),
-    "a running member is left out": Case(1, selected=["pve1"]),
-    "the first node is left out, and has this build": Case(1, selected=["pve2"]),
-    "the first node lacks this build": Case(4, selected=["pve2"], verified=report_failure("build.unrecorded")),
-    "the first node has a later build": Case(4, selected=["pve2"], verified=report_failure("build.other")),
-    "a member is offline": Case(4, selected=["pve1"], members=format_members("pve2")),
-    "a member is offline, but accepts logins": Case(4, members=format_members("pve2")),
-    "a member is not described": Case(1, undescribed="pve3"),
+    "a failure": StatusCase(1),
+    "a task in that step, on any node": StatusCase(4, applied=report_task()),
+    "a task in another step": StatusCase(1, applied=report_task(), verified=report_failure(step="time")),
+    "only a task": StatusCase(4, verified=report_task()),
+    "a running member is left out": StatusCase(1, selected=["pve1"]),
+    "the first node is left out, and has this build": StatusCase(1, selected=["pve2"]),
+    "the first node lacks this build": StatusCase(4, selected=["pve2"], verified=report_failure("build.unrecorded")),
+    "the first node has a later build": StatusCase(4, selected=["pve2"], verified=report_failure("build.other")),
+    "a member is offline": StatusCase(4, selected=["pve1"], members=format_members("pve2")),
+    "a member is offline, but accepts logins": StatusCase(4, members=format_members("pve2")),
+    "a member is not described": StatusCase(1, undescribed="pve3"),
 }
 
 
 @pytest.mark.not_quick
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_both_drivers_end_with_the_same_status(case: Case, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_both_drivers_end_with_the_same_status(
+    case: StatusCase, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     first_node = case.selected[0]
     applied = format_receipt(first_node, "apply", *case.applied)
     verified = [*case.verified, case.members]

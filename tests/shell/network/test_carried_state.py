@@ -29,7 +29,7 @@ RULE = "ip -4 rule add pref 9 from all iif eth5 lookup 9"
 PROXY_ARP = "sysctl -q -w net/ipv4/conf/{}/proxy_arp={}"
 
 
-class Case(NamedTuple):
+class CarriedStateCase(NamedTuple):
     """Holds the running state lines besides OWN, the carried lines besides ALWAYS, and the old and new files."""
 
     running: str
@@ -39,35 +39,43 @@ class Case(NamedTuple):
 
 
 CASES = {
-    "the preferred default route is replaced": Case("", []),
-    "a fallback default route stays": Case(FALLBACK, [FALLBACK]),
-    "an IPv6 default route stays if none is described": Case(IPV6_GATEWAY, [IPV6_GATEWAY]),
-    "the default route of a lease ends with it": Case(LEASE, []),
-    "a described route replaces the running one": Case(SMALLER.replace("/24", "/16"), []),
-    "a route to a smaller network stays": Case(SMALLER, [SMALLER]),
-    "the route of a daemon returns by itself": Case(f"{SMALLER} proto bird", []),
-    "every path of a route follows the address": Case(MULTIPATH.format("eth0"), [MULTIPATH.format("vmbr0")]),
-    "a manual address moves to the bridge": Case(
+    "the preferred default route is replaced": CarriedStateCase("", []),
+    "a fallback default route stays": CarriedStateCase(FALLBACK, [FALLBACK]),
+    "an IPv6 default route stays if none is described": CarriedStateCase(IPV6_GATEWAY, [IPV6_GATEWAY]),
+    "the default route of a lease ends with it": CarriedStateCase(LEASE, []),
+    "a described route replaces the running one": CarriedStateCase(SMALLER.replace("/24", "/16"), []),
+    "a route to a smaller network stays": CarriedStateCase(SMALLER, [SMALLER]),
+    "the route of a daemon returns by itself": CarriedStateCase(f"{SMALLER} proto bird", []),
+    "every path of a route follows the address": CarriedStateCase(
+        MULTIPATH.format("eth0"), [MULTIPATH.format("vmbr0")]
+    ),
+    "a manual address moves to the bridge": CarriedStateCase(
         "ip address add 10.0.0.9/24 dev eth0", ["ip address add 10.0.0.9/24 dev vmbr0"]
     ),
-    "an address that only the old files have": Case("ip address add 10.0.0.9/24 dev eth0", [], "address 10.0.0.9/24"),
-    "a comment in the new files does not keep it": Case(
+    "an address that only the old files have": CarriedStateCase(
+        "ip address add 10.0.0.9/24 dev eth0", [], "address 10.0.0.9/24"
+    ),
+    "a comment in the new files does not keep it": CarriedStateCase(
         "ip address add 10.0.0.9/24 dev eth0", [], "address 10.0.0.9/24", "# address 10.0.0.9/24"
     ),
-    "the old files spell it differently": Case(
+    "the old files spell it differently": CarriedStateCase(
         "ip address add fd00:0:1::5/64 dev eth0", [], "address FD00:0:1:0::5/64"
     ),
-    "a route loses a source address that is let go": Case(f"{SMALLER} src 10.0.0.9", [SMALLER], "address 10.0.0.9/24"),
-    "a rule stays": Case(RULE, [RULE], "up ip rule add pref 7 from all lookup 7"),
-    "a rule goes with its interface": Case(RULE, [], "iface eth5"),
-    "an undescribed port stays": Case(
+    "a route loses a source address that is let go": CarriedStateCase(
+        f"{SMALLER} src 10.0.0.9", [SMALLER], "address 10.0.0.9/24"
+    ),
+    "a rule stays": CarriedStateCase(RULE, [RULE], "up ip rule add pref 7 from all lookup 7"),
+    "a rule goes with its interface": CarriedStateCase(RULE, [], "iface eth5"),
+    "an undescribed port stays": CarriedStateCase(
         "ip link set eth5 up\nip link set eth5 master vmbr0", ["ip link set eth5 master vmbr0", "ip link set eth5 up"]
     ),
-    "a port that the new files drop": Case("ip link set eth5 master vmbr0", [], "HOST='eth5'", "HOST='eth0'"),
-    "the bridge gets the MTU of its new port": Case(
+    "a port that the new files drop": CarriedStateCase(
+        "ip link set eth5 master vmbr0", [], "HOST='eth5'", "HOST='eth0'"
+    ),
+    "the bridge gets the MTU of its new port": CarriedStateCase(
         "ip link set eth0 mtu 9000", ["ip link set eth0 mtu 9000", "ip link set vmbr0 mtu 9000"]
     ),
-    "a kernel setting that differs from the default moves": Case(
+    "a kernel setting that differs from the default moves": CarriedStateCase(
         "\n".join(PROXY_ARP.format(*pair) for pair in (("default", 0), ("eth0", 1), ("eth1", 0))),
         [PROXY_ARP.format("vmbr0", 1)],
     ),

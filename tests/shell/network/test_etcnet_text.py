@@ -36,7 +36,7 @@ ROUTE = '[[node.route]]\nto = "10.8.0.0/16"\nvia = "10.0.0.3"\n'
 BOND = 'nic = "bond0"\n[[node.bond]]\nname = "bond0"\nnics = ["eth0", "eth1"]\nmode = "802.3ad"\n'
 
 
-class Case(NamedTuple):
+class EtcnetCase(NamedTuple):
     """A description and the files that it is merged into.
 
     own, network: further lines of [[node]] and [network]. lacks: the state lines that are not in effect.
@@ -51,14 +51,14 @@ class Case(NamedTuple):
 
 
 CASES = {
-    "a gateway outside the network needs its route first": Case(
+    "a gateway outside the network needs its route first": EtcnetCase(
         'address = "10.0.0.251/32"\n',
         {"eth0/options": ETH, "eth0/ipv4address": "10.0.0.251/32\n", "eth0/ipv4route": "default via 10.0.0.1\n"},
         # In the other order, the default route would fail at boot.
         {"eth0/ipv4route": "10.0.0.1\ndefault via 10.0.0.1\n"},
         'address_on = "nic"\n',
     ),
-    "a fresh node": Case(
+    "a fresh node": EtcnetCase(
         ADDRESS,
         FRESH,
         {
@@ -73,7 +73,7 @@ CASES = {
             "eth0/options": ETH,
         },
     ),
-    "a hand-made bridge in another spelling": Case(
+    "a hand-made bridge in another spelling": EtcnetCase(
         ADDRESS,
         {
             **BRIDGED,
@@ -87,27 +87,27 @@ CASES = {
         },
         network='nameservers = ["10.0.0.1"]',
     ),
-    "another address": Case(
+    "another address": EtcnetCase(
         ADDRESS.replace("251", "77"),
         {**BRIDGED, "vmbr0/ipv4address": "10.0.0.251/24\n10.0.0.9/24\n", "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n"},
         {"vmbr0/ipv4address": "10.0.0.77/24 broadcast +\n10.0.0.9/24\n", "vmbr0/options": BRIDGE},
     ),
-    "another prefix": Case(
+    "another prefix": EtcnetCase(
         ADDRESS.replace("/24", "/16"),
         FRESH,
         {"vmbr0/ipv4address": "10.0.0.251/16 broadcast +\n", "eth0/ipv4address": ""},
     ),
-    "all addresses are described": Case(
+    "all addresses are described": EtcnetCase(
         ADDRESS + 'addresses = ["10.0.1.5/24"]\n',
         {**FRESH, "eth0/ipv4address": "10.0.0.251/24\n10.0.1.5/24\n"},
         {"vmbr0/ipv4address": "10.0.0.251/24 broadcast +\n10.0.1.5/24 broadcast +\n", "eth0/ipv4address": ""},
     ),
-    "an address that is not described": Case(
+    "an address that is not described": EtcnetCase(
         ADDRESS,
         {**FRESH, "eth0/ipv4address": "10.0.0.251/24\n10.0.1.5/24\n"},
         {"vmbr0/ipv4address": "10.0.0.251/24 broadcast +\n10.0.1.5/24\n", "eth0/ipv4address": ""},
     ),
-    "an address of a further port": Case(
+    "an address of a further port": EtcnetCase(
         ADDRESS + 'ports = ["eth1"]\n',
         {**FRESH, "eth1/options": ETH, "eth1/ipv4address": "10.8.0.15/24\n"},
         {
@@ -116,7 +116,7 @@ CASES = {
             "eth0/ipv4address": "",
         },
     ),
-    "an address of a further port, and another address for the node": Case(
+    "an address of a further port, and another address for the node": EtcnetCase(
         ADDRESS.replace("251", "77") + 'ports = ["eth1"]\n',
         {**FRESH, "eth1/options": ETH, "eth1/ipv4address": "10.8.0.15/24\n"},
         {
@@ -125,7 +125,7 @@ CASES = {
             "eth0/ipv4address": "",
         },
     ),
-    "routes go with the address": Case(
+    "routes go with the address": EtcnetCase(
         ADDRESS,
         {
             **FRESH,
@@ -136,32 +136,32 @@ CASES = {
             "eth0/ipv4route": "",
         },
     ),
-    "options that keep the interface from starting": Case(
+    "options that keep the interface from starting": EtcnetCase(
         ADDRESS,
         {**FRESH, "eth0/options": "TYPE=eth\nBOOTPROTO=dhcp\nNM_CONTROLLED=yes\nDISABLED=yes\nDHCP_HOSTNAME=x\n"},
         {"eth0/options": "TYPE=eth\nBOOTPROTO=static\nDHCP_HOSTNAME=x\n"},
     ),
-    "tabs that etcnet does not read": Case(
+    "tabs that etcnet does not read": EtcnetCase(
         ADDRESS,
         {**BRIDGED, "vmbr0/brctl": "stp\tAUTO\toff\nsetfd\tAUTO\t0\n"},
         {"vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n"},
     ),
-    "name servers below a bond": Case(
+    "name servers below a bond": EtcnetCase(
         ADDRESS + BOND,
         {**FRESH, "eth1/options": ETH, "eth1/resolv.conf": DNS},
         {"vmbr0/resolv.conf": DNS, "eth0/resolv.conf": "", "eth1/resolv.conf": "", "bond0/resolv.conf": ""},
     ),
-    "name servers that differ": Case(
+    "name servers that differ": EtcnetCase(
         ADDRESS,
         {**FRESH, "vmbr0/resolv.conf": "nameserver 10.0.0.9\n"},
         {"vmbr0/resolv.conf": "search lab.test\nnameserver 10.0.0.1\nnameserver 10.0.0.9\n", "eth0/resolv.conf": ""},
     ),
-    "the bridge without ports that the installer leaves": Case(
+    "the bridge without ports that the installer leaves": EtcnetCase(
         ADDRESS,
         {**FRESH, "vmbr0/options": "TYPE=bri\nHOST=''\nDISABLED=no\n"},
         {"vmbr0/options": "TYPE=bri\nHOST='eth0'\nDISABLED=no\n"},
     ),
-    "a port that nobody describes": Case(
+    "a port that nobody describes": EtcnetCase(
         ADDRESS,
         {
             **BRIDGED,
@@ -169,24 +169,24 @@ CASES = {
             "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n",
         },
     ),
-    "another port": Case(
+    "another port": EtcnetCase(
         ADDRESS + 'nic = "eth1"\n',
         {**BRIDGED, "eth1/options": ETH},
         {"vmbr0/options": BRIDGE.replace("eth0", "eth1"), "eth1/options": ETH},
     ),
-    "another name server first": Case(
+    "another name server first": EtcnetCase(
         ADDRESS,
         {**BRIDGED, "vmbr0/resolv.conf": DNS},
         {"vmbr0/resolv.conf": "search lab.test\nnameserver 10.0.0.2\nnameserver 10.0.0.1\n"},
         network='nameservers = ["10.0.0.2", "10.0.0.1"]',
     ),
-    "a described name server behind another": Case(
+    "a described name server behind another": EtcnetCase(
         ADDRESS,
         {**BRIDGED, "vmbr0/resolv.conf": DNS + "nameserver 10.0.0.2\n"},
         {"vmbr0/resolv.conf": "search lab.test\nnameserver 10.0.0.2\nnameserver 10.0.0.1\n"},
         network='nameservers = ["10.0.0.2"]',
     ),
-    "a bond made by hand": Case(
+    "a bond made by hand": EtcnetCase(
         ADDRESS + BOND,
         {
             **BRIDGED,
@@ -196,7 +196,7 @@ CASES = {
             "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n",
         },
     ),
-    "undescribed bond options stay": Case(
+    "undescribed bond options stay": EtcnetCase(
         ADDRESS + BOND.replace('mode = "802.3ad"\n', ""),
         {
             **BRIDGED,
@@ -206,7 +206,7 @@ CASES = {
             "vmbr0/ipv4route": "default via 10.0.0.1 metric 100\n",
         },
     ),
-    "a described option of a bond beside others": Case(
+    "a described option of a bond beside others": EtcnetCase(
         ADDRESS + BOND + "miimon = 100\n",
         {
             **BRIDGED,
@@ -218,13 +218,13 @@ CASES = {
             "bond0/options": "TYPE=bond\nHOST='eth0 eth1'\nBONDMODE=4\nBONDOPTIONS='miimon=100 lacp_rate=1 xmit_hash_policy=layer3+4'\n"
         },
     ),
-    "a new port gets the MTU of its bridge": Case(
+    "a new port gets the MTU of its bridge": EtcnetCase(
         ADDRESS + 'ports = ["eth1"]\n',
         {**BRIDGED, "vmbr0/iplink": "mtu 9000\n", "eth0/iplink": "mtu 9000\n", "eth1/options": ETH},
         {"vmbr0/options": BRIDGE.replace("eth0", "eth0 eth1"), "eth1/options": ETH, "eth1/iplink": "mtu 9000\n"},
         lacks="ip link set eth1 master vmbr0",
     ),
-    "the attributes of a default route move with it": Case(
+    "the attributes of a default route move with it": EtcnetCase(
         ADDRESS,
         {**FRESH, "eth0/ipv4route": "default via 10.0.0.1 table 100\ndefault via 10.0.0.1 metric 200 src 10.0.0.251\n"},
         {
@@ -232,7 +232,7 @@ CASES = {
             "eth0/ipv4route": "",
         },
     ),
-    "a lease is kept": Case(
+    "a lease is kept": EtcnetCase(
         'address = "keep"\nhosts_address = "10.0.0.251"\n',
         {"eth0/options": ETH.replace("static", "dhcp")},
         {
@@ -240,7 +240,7 @@ CASES = {
             "eth0/options": ETH,
         },
     ),
-    "an address is kept, and IPv6 beside it": Case(
+    "an address is kept, and IPv6 beside it": EtcnetCase(
         'address = "keep"\nhosts_address = "10.0.0.251"\n',
         {**FRESH, "eth0/options": ETH + "CONFIG_IPV6=yes\n", "eth0/ipv6address": "fd00::9/64\n"},
         {
@@ -251,7 +251,7 @@ CASES = {
             "eth0/ipv6address": "",
         },
     ),
-    "settings that follow the address": Case(
+    "settings that follow the address": EtcnetCase(
         ADDRESS,
         {
             **FRESH,
@@ -271,7 +271,7 @@ CASES = {
             "eth0/ipv4rule": "",
         },
     ),
-    "other words for yes": Case(
+    "other words for yes": EtcnetCase(
         ADDRESS,
         {
             **BRIDGED,
@@ -279,7 +279,7 @@ CASES = {
             "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n",
         },
     ),
-    "of several addresses the one in the same network is replaced": Case(
+    "of several addresses the one in the same network is replaced": EtcnetCase(
         ADDRESS.replace("251", "77"),
         {
             **BRIDGED,
@@ -288,7 +288,7 @@ CASES = {
         },
         {"vmbr0/ipv4address": "192.168.1.5/24\n10.0.0.77/24 broadcast +\n"},
     ),
-    "of several addresses in other networks none is replaced": Case(
+    "of several addresses in other networks none is replaced": EtcnetCase(
         ADDRESS,
         {
             **BRIDGED,
@@ -297,7 +297,7 @@ CASES = {
         },
         {"vmbr0/ipv4address": "10.0.0.251/24 broadcast +\n192.168.1.5/24\n172.16.0.5/24\n"},
     ),
-    "the last of two options counts": Case(
+    "the last of two options counts": EtcnetCase(
         ADDRESS,
         {
             **FRESH,
@@ -310,7 +310,7 @@ CASES = {
             "vmbr0/ipv4address": "10.0.0.251/24 broadcast +\n# 192.168.1.77/24\n",
         },
     ),
-    "IPv6 by a lease beside the described address": Case(
+    "IPv6 by a lease beside the described address": EtcnetCase(
         ADDRESS,
         {**FRESH, "eth0/options": "BOOTPROTO=dhcp6\nTYPE=eth\nCONFIG_IPV6=yes\n"},
         {
@@ -318,17 +318,17 @@ CASES = {
             "vmbr0/options": "CONFIG_IPV6=yes\nBOOTPROTO=dhcp6\nCONFIG_WIRELESS=no\nCONFIG_IPV4=yes\nHOST='eth0'\nONBOOT=yes\nTYPE=bri\n",
         },
     ),
-    "a default route without a router gets one": Case(
+    "a default route without a router gets one": EtcnetCase(
         ADDRESS,
         {**BRIDGED, "vmbr0/ipv4route": "default dev vmbr0\n"},
         {"vmbr0/ipv4route": "default via 10.0.0.1\n"},
     ),
-    "another router for a route with further attributes": Case(
+    "another router for a route with further attributes": EtcnetCase(
         ADDRESS,
         {**BRIDGED, "vmbr0/ipv4route": "0.0.0.0/0 via 10.0.0.254 onlink\n"},
         {"vmbr0/ipv4route": "0.0.0.0/0 via 10.0.0.1 onlink\n"},
     ),
-    "ports of a bridge for which none are described": Case(
+    "ports of a bridge for which none are described": EtcnetCase(
         ADDRESS + '[[node.bridge]]\nname = "vmbr1"\naddress = "10.9.0.1/24"\n',
         {
             **BRIDGED,
@@ -338,16 +338,16 @@ CASES = {
             "vmbr1/ipv4address": "10.9.0.1/24\n",
         },
     ),
-    "a comment after the ports": Case(
+    "a comment after the ports": EtcnetCase(
         ADDRESS + 'ports = ["eth1"]\n',
         {**BRIDGED, "eth1/options": ETH, "vmbr0/options": BRIDGE.replace("'eth0'", "eth0 # uplink")},
         {"vmbr0/options": BRIDGE.replace("eth0", "eth0 eth1")},
     ),
-    "routes of a port that has no address are dead, and stay so": Case(
+    "routes of a port that has no address are dead, and stay so": EtcnetCase(
         ADDRESS,
         {**BRIDGED, "eth0/ipv4route": "default via 10.0.0.254\n", "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n"},
     ),
-    "from the bridge back to the NIC": Case(
+    "from the bridge back to the NIC": EtcnetCase(
         ADDRESS + 'address_on = "nic"\n[[node.bridge]]\nname = "vmbr0"\naddress = "192.168.22.254/24"\n',
         {**BRIDGED, "vmbr0/ipv4route": "default via 10.0.0.1\n10.9.0.0/16 via 10.0.0.2\n", "vmbr0/resolv.conf": DNS},
         {
@@ -360,51 +360,51 @@ CASES = {
             "vmbr0/resolv.conf": "",
         },
     ),
-    "only the prefix length of one of two addresses changes": Case(
+    "only the prefix length of one of two addresses changes": EtcnetCase(
         ADDRESS.replace("/24", "/16"),
         {**BRIDGED, "vmbr0/ipv4address": "10.0.0.9/24\n10.0.0.251/24\n"},
         {"vmbr0/ipv4address": "10.0.0.9/24\n10.0.0.251/16 broadcast +\n"},
     ),
-    "a port that gets an address leaves, and the other one stays": Case(
+    "a port that gets an address leaves, and the other one stays": EtcnetCase(
         ADDRESS + '[[node.bridge]]\nname = "vmbr1"\n[[node.interface]]\nname = "eth1"\naddress = "10.9.0.5/24"\n',
         {**BRIDGED, "eth1/options": ETH, "vmbr1/options": "TYPE=bri\nHOST='eth2 eth1'\n"},
         {"vmbr1/options": "TYPE=bri\nHOST='eth2'\n"},
     ),
-    "a VLAN replaces its own NIC as the port, not the first port": Case(
+    "a VLAN replaces its own NIC as the port, not the first port": EtcnetCase(
         ADDRESS + 'nic = "eth0.10"\n[[node.vlan]]\nparent = "eth0"\nid = 10\n',
         {**BRIDGED, "vmbr0/options": BRIDGE.replace("eth0", "eth5 eth0")},
         {"vmbr0/options": BRIDGE.replace("eth0", "eth0.10 eth5")},
     ),
-    "IPv6 addresses that differ only in the position of their zeros": Case(
+    "IPv6 addresses that differ only in the position of their zeros": EtcnetCase(
         ADDRESS + 'address6 = "fd00:0:1::5/64"\n',
         {**BRIDGED, "vmbr0/ipv6address": "fd00:0:0:1::5/64\n"},
         {"vmbr0/ipv6address": "fd00:0:0:1::5/64\nfd00:0:1::5/64\n"},
     ),
-    "another spelling of the described IPv6 address": Case(
+    "another spelling of the described IPv6 address": EtcnetCase(
         ADDRESS + 'address6 = "fd00:0:1::5/64"\n',
         {**BRIDGED, "vmbr0/options": BRIDGE + "CONFIG_IPV6=yes\n", "vmbr0/ipv6address": "FD00:0000:1:0::05/64\n"},
     ),
-    "the gateway is the node's old address": Case(
+    "the gateway is the node's old address": EtcnetCase(
         ADDRESS.replace("251", "77"),
         {**BRIDGED, "vmbr0/ipv4address": "10.0.0.1/24\n", "vmbr0/ipv4route": "default via 10.0.0.254 src 10.0.0.1\n"},
         {"vmbr0/ipv4route": "default via 10.0.0.1 src 10.0.0.77\n"},
     ),
-    "a route with an MTU gets another router": Case(
+    "a route with an MTU gets another router": EtcnetCase(
         ADDRESS + ROUTE,
         {**FRESH, "eth0/ipv4route": "default via 10.0.0.1\n10.8.0.0/16 via 10.0.0.2 mtu 1300\n"},
         {"vmbr0/ipv4route": "default via 10.0.0.1\n10.8.0.0/16 via 10.0.0.3 mtu 1300\n", "vmbr0/iplink": ""},
     ),
-    "a route to a smaller network is another route": Case(
+    "a route to a smaller network is another route": EtcnetCase(
         ADDRESS + ROUTE,
         {**BRIDGED, "vmbr0/ipv4route": "default via 10.0.0.1\n10.8.0.0/24 via 10.0.0.2\n"},
         {"vmbr0/ipv4route": "default via 10.0.0.1\n10.8.0.0/24 via 10.0.0.2\n10.8.0.0/16 via 10.0.0.3\n"},
     ),
-    "a described MTU keeps the other words of its line": Case(
+    "a described MTU keeps the other words of its line": EtcnetCase(
         ADDRESS + "mtu = 9000\n",
         {**BRIDGED, "vmbr0/iplink": "mtu 9000\ntxqueuelen 5000 mtu 1400\n"},
         {"vmbr0/iplink": "mtu 9000\ntxqueuelen 5000 mtu 9000\n"},
     ),
-    "words in a comment mean nothing": Case(
+    "words in a comment mean nothing": EtcnetCase(
         ADDRESS,
         {
             **BRIDGED,
@@ -413,27 +413,27 @@ CASES = {
             "vmbr0/brctl": "#\tnot\tyet\nstp AUTO on\n",
         },
     ),
-    "a comment does not describe a port": Case(
+    "a comment does not describe a port": EtcnetCase(
         ADDRESS + 'ports = ["eth1"]\n',
         {**BRIDGED, "eth1/options": ETH, "vmbr0/options": "TYPE=bri\nHOST=eth0 # it's without eth1\n"},
         {"vmbr0/options": "TYPE=bri\nHOST='eth0 eth1'\n"},
     ),
-    "ports on a continued line": Case(
+    "ports on a continued line": EtcnetCase(
         ADDRESS + 'ports = ["eth1"]\n',
         {**BRIDGED, "eth1/options": ETH, "vmbr0/options": 'TYPE=bri\nHOST="eth0 \\\n  eth5"\nONBOOT=yes\n'},
         {"vmbr0/options": "TYPE=bri\nHOST='eth0 eth1 eth5'\nONBOOT=yes\n"},
     ),
-    "an exported option": Case(
+    "an exported option": EtcnetCase(
         ADDRESS,
         {**FRESH, "eth0/options": "TYPE=eth\nexport BOOTPROTO=dhcp\n"},
         {"eth0/options": "TYPE=eth\nBOOTPROTO=static\n"},
     ),
-    "shell code that sets none of our options": Case(
+    "shell code that sets none of our options": EtcnetCase(
         ADDRESS,
         {**FRESH, "eth0/options": ETH + "[ -e /etc/slow ] && ETHTOOL='speed 100'\n"},
         {"eth0/options": ETH + "[ -e /etc/slow ] && ETHTOOL='speed 100'\n"},
     ),
-    "IPv6 moves to a bridge that has it turned off": Case(
+    "IPv6 moves to a bridge that has it turned off": EtcnetCase(
         ADDRESS,
         {
             **FRESH,
@@ -443,20 +443,20 @@ CASES = {
         },
         {"vmbr0/options": "TYPE=bri\nHOST=eth0\nCONFIG_IPV6=yes\n", "vmbr0/ipv6address": "fd00::9/64\n"},
     ),
-    "a lease with a static fallback is kept": Case(
+    "a lease with a static fallback is kept": EtcnetCase(
         KEEP,
         {**BRIDGED, "vmbr0/options": BRIDGE.replace("static", "dhcp-static")},
     ),
-    "a default lease is kept although unused addresses exist": Case(
+    "a default lease is kept although unused addresses exist": EtcnetCase(
         KEEP,
         {**BRIDGED, "vmbr0/options": "TYPE=bri\nHOST=eth0\n", "default/options": "BOOTPROTO=dhcp\n"},
     ),
-    "defaults that keep the interface from starting": Case(
+    "defaults that keep the interface from starting": EtcnetCase(
         ADDRESS,
         {**BRIDGED, "default/options": "ONBOOT=no\n", "default/options-eth": "NM_CONTROLLED=yes\nDISABLED=yes\n"},
         {"eth0/options": ETH + "NM_CONTROLLED=no\nDISABLED=no\n", "vmbr0/options": BRIDGE + "ONBOOT=yes\n"},
     ),
-    "the value of another bond option does not count": Case(
+    "the value of another bond option does not count": EtcnetCase(
         ADDRESS + BOND + "miimon = 100\n",
         {
             **BRIDGED,
@@ -466,13 +466,13 @@ CASES = {
         },
         {"bond0/options": "TYPE=bond\nHOST='eth0 eth1'\nBONDMODE=802.3ad\nBONDOPTIONS='miimon=100 updelay=100'\n"},
     ),
-    "two name servers in a new file": Case(
+    "two name servers in a new file": EtcnetCase(
         ADDRESS,
         BRIDGED,
         {"vmbr0/resolv.conf": "search example.org\nnameserver 10.0.0.2\nnameserver 10.0.0.1\n"},
         network='nameservers = ["10.0.0.2", "10.0.0.1"]',
     ),
-    "repeated lines cause no change": Case(
+    "repeated lines cause no change": EtcnetCase(
         ADDRESS,
         {**BRIDGED, "vmbr0/ipv4rule": "from 10.0.0.251 lookup 9\nfrom 10.0.0.251 lookup 9\n"},
     ),

@@ -32,7 +32,7 @@ MOVE = (
 )  # fmt: skip
 
 
-class Case(NamedTuple):
+class MergeCase(NamedTuple):
     """`changes` are all lines that the merge removes (-) and adds (+), in any order. `facts` is input of merge.awk."""
 
     description: str
@@ -47,7 +47,7 @@ def replace(old: str, new: str) -> tuple[str, str]:
 
 
 CASES = {
-    "two routes in a line": Case(
+    "two routes in a line": MergeCase(
         ROUTE,
         f"{BRIDGE}\tup ip route add 10.8.0.0/16 via 10.0.0.2 && ip route add 10.9.0.0/16 via 10.0.0.2\n",
         replace(
@@ -55,166 +55,166 @@ CASES = {
             "up ip route replace 10.8.0.0/16 via 10.0.0.3 && ip route add 10.9.0.0/16 via 10.0.0.2",
         ),
     ),
-    "a route keeps its attributes when it gets another router": Case(
+    "a route keeps its attributes when it gets another router": MergeCase(
         ROUTE, f"{BRIDGE}\tup ip route add 10.8.0.0/16 via 10.0.0.2 mtu 1300\n",
         replace("up ip route add 10.8.0.0/16 via 10.0.0.2 mtu 1300", "up ip route replace 10.8.0.0/16 via 10.0.0.3 mtu 1300"),
     ),
-    "a fallback route stays": Case(
+    "a fallback route stays": MergeCase(
         ROUTE, f"{BRIDGE}\tup ip route add 10.8.0.0/16 via 10.0.0.9 metric 50\n\tup ip route add 10.8.0.0/16 via 10.0.0.2\n",
         replace("up ip route add 10.8.0.0/16 via 10.0.0.2", "post-up ip route replace 10.8.0.0/16 via 10.0.0.3 dev vmbr0"),
     ),
-    "a route with a netmask is the described one": Case(
+    "a route with a netmask is the described one": MergeCase(
         ROUTE, f"{BRIDGE}\tup route add -net 10.8.0.0 netmask 255.255.0.0 gw 10.0.0.3 vmbr0\n"
     ),
-    "the other port stays": Case(
+    "the other port stays": MergeCase(
         format_description('nic = "eno1"\n[[node.interface]]\nname = "eth1"\naddress = "10.5.0.1/24"\n[[node.bridge]]\nname = "vmbr1"'),
         f"{BRIDGE}auto vmbr1\niface vmbr1 inet manual\n\tbridge-ports eth2 eth1\n",
         (*replace("bridge-ports eth2 eth1", "bridge-ports eth2"), "+", "+auto eth1", "+iface eth1 inet static", "+\taddress 10.5.0.1/24"),
     ),
-    "the MTU of a route is not that of the bridge": Case(ENO1, f"{NIC}\tup ip route add 10.8.0.0/16 via 10.0.0.2 mtu 1300\n", MOVE),
-    "an MTU on the way down is not that of the bridge": Case(ENO1, f"{NIC}\tpost-down ip link set eno1 mtu 1500\n", MOVE),
-    "only the prefix length of one of two addresses changes": Case(
+    "the MTU of a route is not that of the bridge": MergeCase(ENO1, f"{NIC}\tup ip route add 10.8.0.0/16 via 10.0.0.2 mtu 1300\n", MOVE),
+    "an MTU on the way down is not that of the bridge": MergeCase(ENO1, f"{NIC}\tpost-down ip link set eno1 mtu 1500\n", MOVE),
+    "only the prefix length of one of two addresses changes": MergeCase(
         ENO1, BRIDGE.replace("\taddress 10.0.0.251/24", "\taddress 10.0.0.7/24\n\taddress 10.0.0.251/16"),
         replace("address 10.0.0.251/16", "address 10.0.0.251/24"),
     ),
-    "a backslash at the end of a file that does not change": Case(ENO1, f"{BRIDGE}iface eth7 inet manual\n\tup true \\\n"),
-    "a backslash at the end, and a change above it": Case(
+    "a backslash at the end of a file that does not change": MergeCase(ENO1, f"{BRIDGE}iface eth7 inet manual\n\tup true \\\n"),
+    "a backslash at the end, and a change above it": MergeCase(
         ENO1, BRIDGE.replace(".251", ".250") + "iface eth7 inet manual\n\tup true \\\n",
         replace("address 10.0.0.250/24", "address 10.0.0.251/24"),
     ),
-    "IPv6 addresses that differ in the place of their zeros": Case(
+    "IPv6 addresses that differ in the place of their zeros": MergeCase(
         format_description('nic = "eno1"\naddress6 = "fd00:0:0:1::5/64"'),
         f"{BRIDGE}iface vmbr0 inet6 static\n\taddress fd00:0:1::5/64\n", ("+\taddress fd00:0:0:1::5/64",),
     ),
-    "the old address becomes the gateway": Case(
+    "the old address becomes the gateway": MergeCase(
         ENO1, BRIDGE.replace("10.0.0.1\n", "10.0.0.254\n").replace(".251", ".1") + "\tup ip rule add from 10.0.0.1 lookup 9\n",
         (
             *replace("address 10.0.0.1/24", "address 10.0.0.251/24"), *replace("gateway 10.0.0.254", "gateway 10.0.0.1"),
             *replace("up ip rule add from 10.0.0.1 lookup 9", "up ip rule add from 10.0.0.251 lookup 9"),
         ),
     ),
-    "a script keeps its name": Case(ENO1, f"{NIC}\tpost-up /etc/network/eno1.sh\n", MOVE),
-    "a script that is named after $IFACE keeps its name": Case(
+    "a script keeps its name": MergeCase(ENO1, f"{NIC}\tpost-up /etc/network/eno1.sh\n", MOVE),
+    "a script that is named after $IFACE keeps its name": MergeCase(
         ENO1, f"{NIC}\tpost-up /etc/network/$IFACE.sh $IFACE\n",
         (*MOVE, *replace("post-up /etc/network/$IFACE.sh $IFACE", "post-up /etc/network/eno1.sh $IFACE")),
     ),
-    "a netmask above its address": Case(
+    "a netmask above its address": MergeCase(
         ENO1, BRIDGE.replace("\taddress 10.0.0.251/24", "\tnetmask 255.255.255.0\n\taddress 10.0.0.251"), classic=True
     ),
-    "a netmask above an address that gets a neighbour": Case(
+    "a netmask above an address that gets a neighbour": MergeCase(
         ENO1, BRIDGE.replace("\taddress 10.0.0.251/24", "\tnetmask 255.255.0.0\n\taddress 10.7.0.5\n\taddress 10.6.0.5/24"),
         ("-\tnetmask 255.255.0.0", *replace("address 10.7.0.5", "address 10.7.0.5/16"), "+\taddress 10.0.0.251/24"),
     ),
-    "a netmask that ifupdown2 has ignored": Case(
+    "a netmask that ifupdown2 has ignored": MergeCase(
         ENO1, BRIDGE.replace("\taddress 10.0.0.251/24", "\tnetmask 255.255.255.0\n\taddress 10.0.0.251"),
         ("-\tnetmask 255.255.255.0", *replace("address 10.0.0.251", "address 10.0.0.251/24")),
         facts="missing ip address del 10.0.0.251/32 dev vmbr0\n",
     ),
-    "a netmask moves as it is": Case(
+    "a netmask moves as it is": MergeCase(
         ENO1, NIC.replace("/24", "\n\tnetmask 255.255.255.0"), MOVE, facts="missing ip address del 10.0.0.251/24 dev eno1\n"
     ),
-    "a redundant netmask stays": Case(
+    "a redundant netmask stays": MergeCase(
         ENO1, BRIDGE.replace(".251/24", ".250/24\n\tnetmask 255.255.255.0"), replace("address 10.0.0.250/24", "address 10.0.0.251/24")
     ),
-    "the peer of another address stays": Case(
+    "the peer of another address stays": MergeCase(
         ENO1, BRIDGE.replace(".251", ".250") + "iface vmbr0 inet static\n\taddress 10.7.0.5/32\n\tpointopoint 10.7.0.1\n",
         replace("address 10.0.0.250/24", "address 10.0.0.251/24"),
     ),
-    "a glob that covers the port": Case(ENO1, BRIDGE.replace("ports eno1", "ports glob eno0-3")),
-    "ports on two lines": Case(format_description('nic = "eno1"\nports = ["eno2"]'), f"{BRIDGE}\tbridge-ports eno2\n"),
-    "ports in the stanzas of both families": Case(
+    "a glob that covers the port": MergeCase(ENO1, BRIDGE.replace("ports eno1", "ports glob eno0-3")),
+    "ports on two lines": MergeCase(format_description('nic = "eno1"\nports = ["eno2"]'), f"{BRIDGE}\tbridge-ports eno2\n"),
+    "ports in the stanzas of both families": MergeCase(
         format_description('nic = "eno2"'), f"{BRIDGE}iface vmbr0 inet6 manual\n\tbridge-ports eno1\n",
         ("-\tbridge-ports eno1", *replace("bridge-ports eno1", "bridge-ports eno2")),
     ),
-    "a described MTU leaves a command that adds a link": Case(
+    "a described MTU leaves a command that adds a link": MergeCase(
         MTU, f"{NIC}\tup ip link add link eno1 name mv0 mtu 1400 type macvlan\n", ("+\tmtu 9000",)
     ),
-    "a described MTU leaves the rest of a command": Case(
+    "a described MTU leaves the rest of a command": MergeCase(
         MTU, f"{NIC}\tup ip link set eno1 mtu 1400 txqueuelen 1400\n",
         replace("up ip link set eno1 mtu 1400 txqueuelen 1400", "up ip link set eno1 mtu 9000 txqueuelen 1400"),
     ),
-    "a described MTU replaces one that is written to sysfs": Case(
+    "a described MTU replaces one that is written to sysfs": MergeCase(
         MTU, f"{NIC}\tup echo 1400 >/sys/class/net/eno1/mtu\n", replace("up echo 1400 >/sys/class/net/eno1/mtu", "mtu 9000")
     ),
-    "a described MTU leaves that of another device": Case(
+    "a described MTU leaves that of another device": MergeCase(
         MTU, f"{NIC}\tup ip link set tun0 mtu 1400\n", ("+\tmtu 9000",), classic=True
     ),
-    "an address moves to a new VLAN": Case(
+    "an address moves to a new VLAN": MergeCase(
         format_description('nic = "vlan20"\naddress_on = "nic"\n[[node.vlan]]\nname = "vlan20"\nid = 20\nparent = "eno1"'), NIC,
         (
             "-iface eno1 inet static", "+auto vlan20", "+iface vlan20 inet static", "+\tvlan-raw-device eno1", "+\tvlan-id 20",
             "+", "+iface eno1 inet manual",
         ),
     ),
-    "an alias is not an auto line": Case(ENO1, f"{NIC}\talias uplink for vmbr0\n", MOVE),
-    "ifupdown2 ignores an auto line below the stanza": Case(
+    "an alias is not an auto line": MergeCase(ENO1, f"{NIC}\talias uplink for vmbr0\n", MOVE),
+    "ifupdown2 ignores an auto line below the stanza": MergeCase(
         ENO1, BRIDGE.replace("auto vmbr0\n", "") + "auto vmbr0\n", ("+auto vmbr0",)
     ),
-    "classic ifupdown takes an auto line anywhere": Case(ENO1, BRIDGE.replace("auto vmbr0\n", "") + "auto vmbr0\n", classic=True),
-    "a trailing comment does not make a link command": Case(
+    "classic ifupdown takes an auto line anywhere": MergeCase(ENO1, BRIDGE.replace("auto vmbr0\n", "") + "auto vmbr0\n", classic=True),
+    "a trailing comment does not make a link command": MergeCase(
         ENO1, f"{NIC}\tup ip route add 10.8.0.0/16 dev eno1 # not for ethtool on eno1\n",
         (*MOVE, *replace("up ip route add 10.8.0.0/16 dev eno1 # not for ethtool on eno1", "up ip route add 10.8.0.0/16 dev vmbr0 # not for ethtool on eno1")),
     ),
-    "a trailing comment does not name a routing table": Case(ROUTE, f"{BRIDGE}\tup ip route add 10.8.0.0/16 via 10.0.0.3 # table 7\n"),
-    "an unknown option stays where nothing moves": Case(
+    "a trailing comment does not name a routing table": MergeCase(ROUTE, f"{BRIDGE}\tup ip route add 10.8.0.0/16 via 10.0.0.3 # table 7\n"),
+    "an unknown option stays where nothing moves": MergeCase(
         ENO1, BRIDGE.replace(".251", ".250") + "\tfrobnicate yes\n", replace("address 10.0.0.250/24", "address 10.0.0.251/24")
     ),
-    "a default does not replace an option": Case(
+    "a default does not replace an option": MergeCase(
         format_description('nic = "eno1"\nvlan_aware = true'), f"{BRIDGE}\tbridge-vids 10 20\n", ("+\tbridge-vlan-aware yes",)
     ),
-    "a bridge passes the VLAN of an undescribed interface": Case(
+    "a bridge passes the VLAN of an undescribed interface": MergeCase(
         format_description('nic = "eno1"\nvlan_aware = true\nvlans = "10"'),
         f"{BRIDGE}\tbridge-vlan-aware yes\n\tbridge-vids 2-4094\niface storage inet manual\n\tvlan-raw-device vmbr0\n\tvlan-id 30\n",
         replace("bridge-vids 2-4094", "bridge-vids 10 30"),
     ),
-    "bridge-trunk is bridge-vids": Case(
+    "bridge-trunk is bridge-vids": MergeCase(
         VLAN, f"{VLAN_FILE}\tbridge-trunk 10\n", replace("bridge-trunk 10", "bridge-trunk 10 20")
     ),
-    "a VLAN is added before a comment": Case(
+    "a VLAN is added before a comment": MergeCase(
         VLAN, f"{VLAN_FILE}\tbridge-vids 10 # not 20\n", replace("bridge-vids 10 # not 20", "bridge-vids 10 20 # not 20")
     ),
-    "bond-ports is bond-slaves": Case(
+    "bond-ports is bond-slaves": MergeCase(
         format_description(f'nic = "bond0"\n{BOND}'),
         BRIDGE.replace("ports eno1", "ports bond0") + "auto bond0\niface bond0 inet manual\n\tbond-ports eno1 eno2\n",
     ),
-    "another spelling of yes": Case(format_description('nic = "eno1"\nvlan_aware = true'), f"{BRIDGE}\tbridge-vlan-aware on\n"),
-    "a VLAN port without a stanza": Case(
+    "another spelling of yes": MergeCase(format_description('nic = "eno1"\nvlan_aware = true'), f"{BRIDGE}\tbridge-vlan-aware on\n"),
+    "a VLAN port without a stanza": MergeCase(
         format_description(f'nic = "bond0.10"\n{BOND}[[node.vlan]]\nparent = "bond0"\nid = 10'),
         BRIDGE.replace("ports eno1", "ports bond0.10") + "auto bond0\niface bond0 inet manual\n\tbond-slaves eno1 eno2\n",
     ),
-    "a VLAN port without a stanza has the MTU of its parent": Case(
+    "a VLAN port without a stanza has the MTU of its parent": MergeCase(
         format_description('nic = "eno1.10"\nmtu = 9000\n[[node.vlan]]\nparent = "eno1"\nid = 10'),
         BRIDGE.replace("ports eno1", "ports eno1.10\n\tmtu 9000") + "auto eno1\niface eno1 inet manual\n\tmtu 9000\n",
     ),
-    "a bond whose NICs name it": Case(
+    "a bond whose NICs name it": MergeCase(
         format_description(f'nic = "bond0"\n{BOND}'),
         BRIDGE.replace("ports eno1", "ports bond0") + "auto bond0\niface bond0 inet manual\n\tbond-slaves none\n"
         "iface eno1 inet manual\n\tbond-master bond0\niface eno2 inet manual\n\tbond-master bond0\n",
         classic=True,
     ),
-    "a NIC stops naming its bond when it gets an address": Case(
+    "a NIC stops naming its bond when it gets an address": MergeCase(
         format_description(f'nic = "bond0"\n{BOND}[[node.interface]]\nname = "eno3"\naddress = "10.5.0.1/24"'),
         BRIDGE.replace("ports eno1", "ports bond0") + "auto bond0\niface bond0 inet manual\n\tbond-slaves eno1 eno2\n"
         "auto eno3\niface eno3 inet manual\n\tbond-master bond0\n",
         ("-iface eno3 inet manual", "+iface eno3 inet static", *replace("bond-master bond0", "address 10.5.0.1/24")),
         classic=True,
     ),
-    "a static resolv.conf has the name servers": Case(DNS, BRIDGE, facts="resolver static\n"),
-    "resolvconf has the name servers": Case(DNS, BRIDGE, facts="resolver nameserver 10.0.0.1\n"),
-    "resolvconf lacks a name server": Case(
+    "a static resolv.conf has the name servers": MergeCase(DNS, BRIDGE, facts="resolver static\n"),
+    "resolvconf has the name servers": MergeCase(DNS, BRIDGE, facts="resolver nameserver 10.0.0.1\n"),
+    "resolvconf lacks a name server": MergeCase(
         DNS, BRIDGE, ("+\tdns-nameservers 10.0.0.1", "+\tdns-search example.org"), facts="resolver nameserver 10.0.0.10\n"
     ),
-    "resolvconf lacks the search domain": Case(
+    "resolvconf lacks the search domain": MergeCase(
         SEARCH, BRIDGE, ("+\tdns-nameservers 10.0.0.1", "+\tdns-search a.example"), facts="resolver nameserver 10.0.0.1\n"
     ),
-    "a name server is no longer described": Case(
+    "a name server is no longer described": MergeCase(
         DNS, f"{BRIDGE}\tdns-nameservers 10.0.0.1 10.0.0.2\n", replace("dns-nameservers 10.0.0.1 10.0.0.2", "dns-nameservers 10.0.0.1"),
         facts="resolver nameserver 10.0.0.1\nresolver nameserver 10.0.0.2\n",
     ),
-    "name servers are written along with another change": Case(
+    "name servers are written along with another change": MergeCase(
         DNS, NIC, (*MOVE, "+\tdns-nameservers 10.0.0.1", "+\tdns-search example.org"), facts="resolver nameserver 10.0.0.1\n"
     ),
-    "an undescribed search domain stays": Case(DNS, f"{BRIDGE}\tdns-search corp\n", ("+\tdns-nameservers 10.0.0.1",)),
+    "an undescribed search domain stays": MergeCase(DNS, f"{BRIDGE}\tdns-search corp\n", ("+\tdns-nameservers 10.0.0.1",)),
 }  # fmt: skip
 
 

@@ -5,24 +5,13 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from helpers.update_cases import (
-    DONE,
-    FAILED,
-    REFUSED,
-    Case,
-    answer,
-    create_node,
-    deny,
-    for_cases,
-    note,
-    succeed,
-    trace,
-)
+from helpers.outcome_tables import failing, succeeding
+from helpers.update_cases import DONE, FAILED, REFUSED, UpdateCase, answer, create_node, for_cases, note, trace
 
 pytestmark = pytest.mark.not_quick
 
-UPGRADE = note("evacuated") + 'mkdir -p "$staged_sources"\n' + deny("is_partly_installed")
-SMALL_UPDATE = 'say "format 2" >"$lock"; rmdir "$staged_sources"\n' + succeed("list_loaded_libraries")
+UPGRADE = note("evacuated") + 'mkdir -p "$staged_sources"\n' + failing("is_partly_installed")
+SMALL_UPDATE = 'say "format 2" >"$lock"; rmdir "$staged_sources"\n' + succeeding("list_loaded_libraries")
 UNWRITABLE_MARKER = "upgrade_started=/etc/missing/marker"
 DEBIAN_STEPS = [
     "--download-only",
@@ -36,25 +25,25 @@ DEBIAN_STEPS = [
 
 
 @for_cases(
-    Case("upgrade", DONE, DEBIAN_STEPS, files={"/etc/apt/trixie/begun.save": ""}),
-    Case(
+    UpdateCase("upgrade", DONE, DEBIAN_STEPS, files={"/etc/apt/trixie/begun.save": ""}),
+    UpdateCase(
         "download", FAILED, DEBIAN_STEPS[:1], failing="apt-get *--download*", files={"/etc/apt/trixie/begun.save": None}
     ),
-    Case("repair", DONE, DEBIAN_STEPS, succeed("is_partly_installed"), "apt-get *--download*"),
-    Case("marker", FAILED, DEBIAN_STEPS[:1], UNWRITABLE_MARKER),
-    Case("dependencies", FAILED, DEBIAN_STEPS[:3], failing="apt-get *--fix-broken*"),
-    Case("installation", FAILED, DEBIAN_STEPS[:4], failing="apt-get -y dist-upgrade"),
-    Case("boot marker", FAILED, DEBIAN_STEPS[:4], failing="sync *boot-entries"),
-    Case("pin", FAILED, DEBIAN_STEPS[:5], failing="proxmox-boot-tool kernel *"),
-    Case("old release stays", DONE, DEBIAN_STEPS[:6], answer(get_major_version="8")),
-    Case("small update", DONE, DEBIAN_STEPS[:6], SMALL_UPDATE),
-    Case("small update without a simulation", DONE, DEBIAN_STEPS[:3], SMALL_UPDATE, "apt-get -s *"),
-    Case("repair without the lock", DONE, DEBIAN_STEPS[:3], SMALL_UPDATE + 'rm "$lock"'),
+    UpdateCase("repair", DONE, DEBIAN_STEPS, succeeding("is_partly_installed"), "apt-get *--download*"),
+    UpdateCase("marker", FAILED, DEBIAN_STEPS[:1], UNWRITABLE_MARKER),
+    UpdateCase("dependencies", FAILED, DEBIAN_STEPS[:3], failing="apt-get *--fix-broken*"),
+    UpdateCase("installation", FAILED, DEBIAN_STEPS[:4], failing="apt-get -y dist-upgrade"),
+    UpdateCase("boot marker", FAILED, DEBIAN_STEPS[:4], failing="sync *boot-entries"),
+    UpdateCase("pin", FAILED, DEBIAN_STEPS[:5], failing="proxmox-boot-tool kernel *"),
+    UpdateCase("old release stays", DONE, DEBIAN_STEPS[:6], answer(get_major_version="8")),
+    UpdateCase("small update", DONE, DEBIAN_STEPS[:6], SMALL_UPDATE),
+    UpdateCase("small update without a simulation", DONE, DEBIAN_STEPS[:3], SMALL_UPDATE, "apt-get -s *"),
+    UpdateCase("repair without the lock", DONE, DEBIAN_STEPS[:3], SMALL_UPDATE + 'rm "$lock"'),
 )
-def test_an_installation_on_debian_ends_at_its_first_failure(tmp_path: Path, case: Case) -> None:
+def test_an_installation_on_debian_ends_at_its_first_failure(tmp_path: Path, case: UpdateCase) -> None:
     node = create_node(tmp_path, tables='[kernel]\npin = "6.8"\n')
     node.get_path("/var/lib/pvegen/small/pending").mkdir()
-    healthy = UPGRADE + answer(find_due_pin="6.8.12-9-pve") + succeed("is_pin_applied", "list_missing_pool_features")
+    healthy = UPGRADE + answer(find_due_pin="6.8.12-9-pve") + succeeding("is_pin_applied", "list_missing_pool_features")
     case.check(node, "install_packages", healthy + trace("activate_staged_sources"))
 
 
@@ -62,20 +51,20 @@ ALT_STEPS = ["--download-only", "--fix-broken", "-y dist-upgrade", "update-kerne
 
 
 @for_cases(
-    Case("upgrade", DONE, ALT_STEPS),
-    Case("only the repositories", DONE, ["activate"], succeed("has_stale_repositories")),
-    Case("download", FAILED, ALT_STEPS[:1], failing="apt-get *--download*"),
-    Case("marker", FAILED, ALT_STEPS[:1], UNWRITABLE_MARKER),
-    Case("branch priority", FAILED, ALT_STEPS[:1], failing="sync"),
-    Case("damaged database", DONE, [ALT_STEPS[0], "--rebuilddb", *ALT_STEPS[1:]], failing="rpm -q rpm"),
-    Case("dependencies", FAILED, ALT_STEPS[:2], failing="apt-get *--fix-broken*"),
-    Case("installation", FAILED, ALT_STEPS[:3], failing="apt-get -y dist-upgrade"),
-    Case("private configuration", FAILED, ALT_STEPS[:3], failing="chmod"),
-    Case("kernel", FAILED, ALT_STEPS[:4], failing="update-kernel"),
-    Case("small update", DONE, ALT_STEPS[:4], SMALL_UPDATE),
-    Case("repair without the lock", DONE, ALT_STEPS[:2], SMALL_UPDATE + 'rm "$lock"'),
+    UpdateCase("upgrade", DONE, ALT_STEPS),
+    UpdateCase("only the repositories", DONE, ["activate"], succeeding("has_stale_repositories")),
+    UpdateCase("download", FAILED, ALT_STEPS[:1], failing="apt-get *--download*"),
+    UpdateCase("marker", FAILED, ALT_STEPS[:1], UNWRITABLE_MARKER),
+    UpdateCase("branch priority", FAILED, ALT_STEPS[:1], failing="sync"),
+    UpdateCase("damaged database", DONE, [ALT_STEPS[0], "--rebuilddb", *ALT_STEPS[1:]], failing="rpm -q rpm"),
+    UpdateCase("dependencies", FAILED, ALT_STEPS[:2], failing="apt-get *--fix-broken*"),
+    UpdateCase("installation", FAILED, ALT_STEPS[:3], failing="apt-get -y dist-upgrade"),
+    UpdateCase("private configuration", FAILED, ALT_STEPS[:3], failing="chmod"),
+    UpdateCase("kernel", FAILED, ALT_STEPS[:4], failing="update-kernel"),
+    UpdateCase("small update", DONE, ALT_STEPS[:4], SMALL_UPDATE),
+    UpdateCase("repair without the lock", DONE, ALT_STEPS[:2], SMALL_UPDATE + 'rm "$lock"'),
 )
-def test_an_installation_on_alt_ends_at_its_first_failure(tmp_path: Path, case: Case) -> None:
+def test_an_installation_on_alt_ends_at_its_first_failure(tmp_path: Path, case: UpdateCase) -> None:
     healthy = UPGRADE + answer(find_newer_kernel="6.12 6.12.41-alt1") + trace("activate_staged_sources")
     case.check(create_node(tmp_path, "alt-p11"), "install_packages", healthy)
 
@@ -84,24 +73,28 @@ FAILURE_MARKER = "/run/pvegen-update.failed"
 
 
 @for_cases(
-    Case("small update", DONE, ["systemd-run", "run_back"]),
-    Case("evacuated", DONE, ["systemd-run"], note("evacuated")),
-    Case("already running", DONE, ["run_back"], succeed("is_installing")),
-    Case("degraded Ceph", REFUSED, state=answer(describe_ceph_problem="degraded") + "kind=packages"),
-    Case("unit", FAILED, ["systemd-run"], failing="systemd-run"),
-    Case("APT error", FAILED, ["systemd-run"], answer(describe_packages="! no mirror"), text="no mirror"),
-    Case("lost medium", FAILED, ["systemd-run"], succeed("lacks_medium"), text="no longer mounted"),
-    Case("packages left", FAILED, ["systemd-run"], answer(describe_packages="small text"), files={FAILURE_MARKER: ""}),
-    Case(
+    UpdateCase("small update", DONE, ["systemd-run", "run_back"]),
+    UpdateCase("evacuated", DONE, ["systemd-run"], note("evacuated")),
+    UpdateCase("already running", DONE, ["run_back"], succeeding("is_installing")),
+    UpdateCase("degraded Ceph", REFUSED, state=answer(describe_ceph_problem="degraded") + "kind=packages"),
+    UpdateCase("unit", FAILED, ["systemd-run"], failing="systemd-run"),
+    UpdateCase("APT error", FAILED, ["systemd-run"], answer(describe_packages="! no mirror"), text="no mirror"),
+    UpdateCase("lost medium", FAILED, ["systemd-run"], succeeding("lacks_medium"), text="no longer mounted"),
+    UpdateCase(
+        "packages left", FAILED, ["systemd-run"], answer(describe_packages="small text"), files={FAILURE_MARKER: ""}
+    ),
+    UpdateCase(
         "repair without the lock",
         FAILED,
         ["systemd-run"],
-        answer(describe_packages="repair text") + deny("is_quorate") + 'kind=repair; rm "$lock"',
+        answer(describe_packages="repair text") + failing("is_quorate") + 'kind=repair; rm "$lock"',
         files={FAILURE_MARKER: None},
     ),
 )
-def test_only_a_complete_installation_releases_the_lock(tmp_path: Path, case: Case) -> None:
-    healthy = deny("is_installing") + succeed("follow_log") + answer(describe_packages="- text") + trace("run_back")
+def test_only_a_complete_installation_releases_the_lock(tmp_path: Path, case: UpdateCase) -> None:
+    healthy = (
+        failing("is_installing") + succeeding("follow_log") + answer(describe_packages="- text") + trace("run_back")
+    )
     case.check(create_node(tmp_path), "run_packages", healthy + "kind=small")
 
 
@@ -110,15 +103,17 @@ OLD_SOURCES, NEW_SOURCES = "deb http://mirror/debian bookworm main\n", "deb http
 
 
 @for_cases(
-    Case("healthy", DONE, files={STAGED: NEW_SOURCES}),
-    Case("outdated node", REFUSED, state="outdated_nodes=pve2", files={STAGED: None}),
-    Case("no checker", REFUSED, state="checker=missing", text="is missing", files={STAGED: None}),
-    Case("aborted checker", REFUSED, state=deny("pve8to9"), text="before its summary", files={STAGED: None}),
-    Case("checker objects", REFUSED, state=answer(pve8to9="FAILURES: 1"), files={STAGED: None}),
-    Case("full disk", REFUSED, failing="sed *trixie-security*", files={STAGED: None}),
-    Case("no new release", REFUSED, state=answer(describe_packages="! text") + 'rm "$lock"', files={STAGED: None}),
+    UpdateCase("healthy", DONE, files={STAGED: NEW_SOURCES}),
+    UpdateCase("outdated node", REFUSED, state="outdated_nodes=pve2", files={STAGED: None}),
+    UpdateCase("no checker", REFUSED, state="checker=missing", text="is missing", files={STAGED: None}),
+    UpdateCase("aborted checker", REFUSED, state=failing("pve8to9"), text="before its summary", files={STAGED: None}),
+    UpdateCase("checker objects", REFUSED, state=answer(pve8to9="FAILURES: 1"), files={STAGED: None}),
+    UpdateCase("full disk", REFUSED, failing="sed *trixie-security*", files={STAGED: None}),
+    UpdateCase(
+        "no new release", REFUSED, state=answer(describe_packages="! text") + 'rm "$lock"', files={STAGED: None}
+    ),
 )
-def test_a_refused_upgrade_leaves_no_staged_sources(tmp_path: Path, case: Case) -> None:
+def test_a_refused_upgrade_leaves_no_staged_sources(tmp_path: Path, case: UpdateCase) -> None:
     node = create_node(tmp_path)
     node.write(SOURCES, OLD_SOURCES)
     healthy = answer(pve8to9="FAILURES: 0", describe_packages="upgrade text") + "outdated_nodes=''"
@@ -129,13 +124,13 @@ BOTH_KEPT = {SOURCES: OLD_SOURCES, STAGED: NEW_SOURCES}
 
 
 @for_cases(
-    Case("finished", DONE, files={SOURCES: NEW_SOURCES, f"{SOURCES}.save": OLD_SOURCES, STAGED: None}),
-    Case("cancelled", DONE, state='rm "$upgrade_started"', files={SOURCES: OLD_SOURCES, STAGED: None}),
-    Case("paused", DONE, state="kind=repair", files=BOTH_KEPT),
-    Case("backup", FAILED, failing="cp", files=BOTH_KEPT),
-    Case("replacement", FAILED, failing="mv", files=BOTH_KEPT),
+    UpdateCase("finished", DONE, files={SOURCES: NEW_SOURCES, f"{SOURCES}.save": OLD_SOURCES, STAGED: None}),
+    UpdateCase("cancelled", DONE, state='rm "$upgrade_started"', files={SOURCES: OLD_SOURCES, STAGED: None}),
+    UpdateCase("paused", DONE, state="kind=repair", files=BOTH_KEPT),
+    UpdateCase("backup", FAILED, failing="cp", files=BOTH_KEPT),
+    UpdateCase("replacement", FAILED, failing="mv", files=BOTH_KEPT),
 )
-def test_staged_sources_stay_until_they_have_replaced_the_old_ones(tmp_path: Path, case: Case) -> None:
+def test_staged_sources_stay_until_they_have_replaced_the_old_ones(tmp_path: Path, case: UpdateCase) -> None:
     node = create_node(tmp_path)
     for path, text in BOTH_KEPT.items():
         node.write(path, text)
@@ -149,19 +144,19 @@ BRANCH_CHANGE = ["set p11", "rm all", f"add {NEW_BRANCH}"]
 
 
 @for_cases(
-    Case("healthy", DONE, BRANCH_CHANGE, "try_next_release", files={FINAL_LIST: None}),
-    Case("resumed", DONE, ["set p11", "rm all", "add saved"], f"say saved >{FINAL_LIST}"),
-    Case("unreadable before the upgrade", REFUSED, state="try_next_release", failing="apt-repo list"),
-    Case("unreadable", FAILED, failing="apt-repo list", files={FINAL_LIST: None}),
-    Case("unsaved", FAILED, failing="sync", files={FINAL_LIST: None}),
-    Case("set", FAILED, BRANCH_CHANGE[:1], failing="apt-repo set *", files=LIST_KEPT),
-    Case("add", FAILED, BRANCH_CHANGE, failing="apt-repo add *", files=LIST_KEPT),
-    Case("clean-up", FAILED, BRANCH_CHANGE, failing="mv *.old", files=LIST_KEPT),
+    UpdateCase("healthy", DONE, BRANCH_CHANGE, "try_next_release", files={FINAL_LIST: None}),
+    UpdateCase("resumed", DONE, ["set p11", "rm all", "add saved"], f"say saved >{FINAL_LIST}"),
+    UpdateCase("unreadable before the upgrade", REFUSED, state="try_next_release", failing="apt-repo list"),
+    UpdateCase("unreadable", FAILED, failing="apt-repo list", files={FINAL_LIST: None}),
+    UpdateCase("unsaved", FAILED, failing="sync", files={FINAL_LIST: None}),
+    UpdateCase("set", FAILED, BRANCH_CHANGE[:1], failing="apt-repo set *", files=LIST_KEPT),
+    UpdateCase("add", FAILED, BRANCH_CHANGE, failing="apt-repo add *", files=LIST_KEPT),
+    UpdateCase("clean-up", FAILED, BRANCH_CHANGE, failing="mv *.old", files=LIST_KEPT),
 )
-def test_alt_repositories_are_removed_only_with_a_saved_list(tmp_path: Path, case: Case) -> None:
+def test_alt_repositories_are_removed_only_with_a_saved_list(tmp_path: Path, case: UpdateCase) -> None:
     node = create_node(tmp_path, "alt-p11")
     node.mock("apt-repo", f"echo {NEW_BRANCH.replace('p11', 'p10')}")
-    healthy = succeed("check_upgrade") + answer(describe_packages="upgrade text")
+    healthy = succeeding("check_upgrade") + answer(describe_packages="upgrade text")
     case.check(node, "activate_staged_sources", healthy + "outdated_nodes=''; mkdir -p $staged_sources")
 
 
@@ -169,31 +164,31 @@ NETWORK_CHANGE = ["enable networking", "disable network", "reboot"]
 
 
 @for_cases(
-    Case("healthy", DONE, NETWORK_CHANGE),
-    Case("old release", DONE, ["reboot"], answer(get_major_version="7")),
-    Case("etcnet is off", DONE, ["reboot"], failing="systemctl is-enabled *"),
-    Case("links", REFUSED, failing="ip -j -d link show"),
-    Case("addresses", REFUSED, failing="ip -j address show"),
-    Case("VLANs", REFUSED, failing="bridge"),
-    Case("comparison", REFUSED, state=deny("compare_interfaces_file")),
-    Case("syntax", REFUSED, state=answer(list_interfaces_errors="error")),
-    Case("no DHCP client", REFUSED, state=succeed("has_interfaces_keyword"), text="dhcp-client"),
-    Case("ifupdown2", FAILED, ["enable networking", "enable ifupdown2"], failing="systemctl enable *"),
-    Case("etcnet", FAILED, NETWORK_CHANGE[:2], failing="systemctl disable *"),
+    UpdateCase("healthy", DONE, NETWORK_CHANGE),
+    UpdateCase("old release", DONE, ["reboot"], answer(get_major_version="7")),
+    UpdateCase("etcnet is off", DONE, ["reboot"], failing="systemctl is-enabled *"),
+    UpdateCase("links", REFUSED, failing="ip -j -d link show"),
+    UpdateCase("addresses", REFUSED, failing="ip -j address show"),
+    UpdateCase("VLANs", REFUSED, failing="bridge"),
+    UpdateCase("comparison", REFUSED, state=failing("compare_interfaces_file")),
+    UpdateCase("syntax", REFUSED, state=answer(list_interfaces_errors="error")),
+    UpdateCase("no DHCP client", REFUSED, state=succeeding("has_interfaces_keyword"), text="dhcp-client"),
+    UpdateCase("ifupdown2", FAILED, ["enable networking", "enable ifupdown2"], failing="systemctl enable *"),
+    UpdateCase("etcnet", FAILED, NETWORK_CHANGE[:2], failing="systemctl disable *"),
 )
-def test_alt_reboots_only_with_one_working_network_manager(tmp_path: Path, case: Case) -> None:
+def test_alt_reboots_only_with_one_working_network_manager(tmp_path: Path, case: UpdateCase) -> None:
     node = create_node(tmp_path, "alt-p11")
     for program in ("ip", "bridge"):
         node.mock(program, """echo '[{"ifname": "br0", "ifalias": "vlan_filtering 1"}]'""")
-    healthy = succeed("getent", "describe_etcnet_files", "compare_interfaces_file", "ifreload", "get_next_kernel")
-    case.check(node, "run_reboot", healthy + deny("has_interfaces_keyword"))
+    healthy = succeeding("getent", "describe_etcnet_files", "compare_interfaces_file", "ifreload", "get_next_kernel")
+    case.check(node, "run_reboot", healthy + failing("has_interfaces_keyword"))
 
 
 @for_cases(
-    Case("complete", DONE),
-    Case("packages are left", FAILED, state="kind=small", text="Some packages were not installed"),
-    Case("updates remain after a repair without the lock", DONE, state='kind=small; rm "$lock"'),
-    Case("repair has failed without the lock", FAILED, state='kind=repair; rm "$lock"', text="not be configured"),
+    UpdateCase("complete", DONE),
+    UpdateCase("packages are left", FAILED, state="kind=small", text="Some packages were not installed"),
+    UpdateCase("updates remain after a repair without the lock", DONE, state='kind=small; rm "$lock"'),
+    UpdateCase("repair has failed without the lock", FAILED, state='kind=repair; rm "$lock"', text="not be configured"),
 )
-def test_only_an_update_must_install_all_packages(tmp_path: Path, case: Case) -> None:
+def test_only_an_update_must_install_all_packages(tmp_path: Path, case: UpdateCase) -> None:
     case.check(create_node(tmp_path), "require_complete_installation")
