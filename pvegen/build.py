@@ -123,14 +123,19 @@ def list_dropped_since_build(place: Path, view: View, targets: Targets) -> list[
 
 
 def _validate_snippets_folder(snippets: Path) -> None:
-    """Raises UserError if the custom snippets folder is missing or contains files that pvegen would not use."""
+    """Raises UserError if the custom snippets folder is missing or contains files that pvegen would not use.
+
+    A snippet in an unknown subfolder gets a warning.
+    """
     if not snippets.is_dir():
         raise _make_error("no_snippets", path=snippets)
-    from pvegen.shell.site import find_unused_snippets
+    from pvegen.shell.site import find_misplaced_snippets, find_unused_snippets
 
     if faults := find_unused_snippets(snippets):
         listing = "\n".join(f"  {fault}" for fault in faults)
         raise _make_error("unused", path=snippets, files=VerbatimText(listing))
+    for name, right_name in find_misplaced_snippets(snippets).items():
+        print(_format("misplaced_snippet", path=snippets / name, right=snippets / right_name), file=sys.stderr)
 
 
 def _list_custom_snippets(site: Path | None) -> list[str]:

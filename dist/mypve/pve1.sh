@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c6e1ca4eacd322fda1b191b38a7120b992eeceb337bdb4559138dd879167f18c'
+digest='cc7974d2744812a330643cc90ac993e4c00b8f67228dd36e20632ef0cf4a3352'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -2615,7 +2615,7 @@ does_sshd_listen() {
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 774f16d3ffedbd2266f24cf23c2303452e106afd8f739b647b899364d0b623c4
+# CHAPTER storage-health 5c4de9a92d122010827584018516cfc94fdf1455710f5bc08ef80dbdce631867
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -2648,7 +2648,7 @@ expect_backup_storages() {
             # A hook script may enable it for the job, or this node may have no guests.
             note "also: ""a backup job writes to storage $storage_id, which is disabled on this node"
         else
-            failed --fault "storage.missing_target|id=$storage_id" "a backup job writes to storage $storage_id, which does not exist" help 'Add that storage to the description and run apply, or give the job another storage.'
+            failed --fault "storage.missing_target|id=$storage_id" "a backup job writes to storage $storage_id, which does not exist" help 'If the storage is described, fix the failure of its own step, and run apply. Otherwise add it to the description, or give the job another storage.'
         fi
     done
 }
@@ -3922,7 +3922,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet 29907b1dd62b6c1e304c2e7ec36093682ec1de426736efc60fa5154e6f5dc250
+# RUNTIME 0.14.0 etcnet 8713cd6d82ec98910162c69ac25d278f4ecb0baaa211a7bc7688e2c8e7efc0c4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11698,7 +11698,7 @@ need_interface() {
     if [ "$phase" != need ]; then return 0; fi
     nics=$(cd /sys/class/net && echo *) || return 0
     need --fault "need.nic|nic=$1" "interface $1 does not exist" \
-        "interface $1 exists" "Correct the name in the description and build again. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
+        "interface $1 exists" "Correct the name in the description and build again. If the other nodes do have that NIC, give this one its own nic, bond or bridge in its [[node]] table. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
     [ ! -d "/sys/class/net/$1/wireless" ] || need --fault "need.nic_wired|nic=$1" "interface $1 is wireless" \
         "interface $1 is not wireless" 'A wireless interface cannot be a bridge port. Use a wired one.' false
     need_free "$1" "$2"

@@ -1523,11 +1523,11 @@ is_any_node_updating() {
 # require_own_cluster: refuses a node that this script was not built for. Its target, and so its idea of an upgrade,
 # belongs to another description.
 require_own_cluster() {
-    is_clustered || refuse 'this node is not a member of a cluster.'
+    is_clustered || refuse "$here is not a member of a cluster. Set the cluster up first: pvegen apply"
     if is_clustered; then
         # This is corosync's own copy of the file. /etc/pve may be down.
         load_corosync_conf </etc/corosync/corosync.conf
-        [ "$corosync_cluster" = "$cluster" ] || refuse_other_cluster "this node is in the cluster $corosync_cluster"
+        [ "$corosync_cluster" = "$cluster" ] || refuse_other_cluster "$here is in the cluster $corosync_cluster"
     fi
     # Standalone nodes of several descriptions may have the same name.
     if grep -q -s '^cluster=' "$node_script" && ! grep -q -x -F -e "cluster='$cluster'" "$node_script"; then
@@ -3611,7 +3611,8 @@ list_medium_faults() {
     if [ -n "$(say "$2" | list_changed_packages)" ] && list_source_entries | cut -f 5 | grep -q -E '^(file|copy):'; then
         missing_files=$(call_apt get -q --print-uris -y dist-upgrade 2>/dev/null | list_missing_local_packages |
             join_lines ' ')
-        [ -z "$missing_files" ] || say "error the medium lacks these packages: $missing_files. $(advise_new_medium)"
+        [ -z "$missing_files" ] ||
+            say "error these packages are missing or truncated on the medium: $missing_files. $(advise_new_medium)"
     fi
     [ -n "$source_dir" ] || return 0
     if has_source_files "$source_dir" && is_pvegen_medium "$source_dir"; then

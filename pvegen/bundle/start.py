@@ -106,7 +106,10 @@ def _format_maintenance(manifest: Manifest) -> list[str]:
     lines = []
     if UPDATE in manifest.runbook and old_builds.can_update_all_nodes(manifest):
         update = format_all_nodes_command(manifest.cluster, "update", has_launcher=manifest.has_signers)
-        lines += _format_step("start_update", update) + _format_step("start_update_medium")
+        if old_builds.can_update_in_one_run(manifest):
+            lines += _format_step("start_update_all", f"{update} --all") + _format_step("start_update_all_medium")
+        else:
+            lines += _format_step("start_update", update) + _format_step("start_update_medium")
         lines += _format_step("start_stop", f"sh /root/{UPDATE} stop --all")
         lines += _format_step("start_start", f"sh /root/{UPDATE} start")
     elif UPDATE in manifest.runbook:

@@ -44,6 +44,25 @@ def find_unused_snippets(site: Path) -> list[str]:
     return problems
 
 
+def find_misplaced_snippets(site: Path) -> dict[str, str]:
+    """Maps each file in an unknown subfolder that is named like a snippet to the path at which it would be used.
+
+    Such subfolders may hold anything else, also older versions of snippets that are in their right place.
+    """
+    usable = {name.rpartition("/")[2]: name for name in (*map_overridable_names(), "messages/en.toml")}
+    included = _find_included_snippets(site, sorted(_list_snippet_paths(site)))
+    misplaced = {}
+    for path in sorted([*site.glob("*/*"), *site.glob("*/*/*")]):
+        name = path.relative_to(site).as_posix()
+        right_name = usable.get(path.name.replace(".step.", "."))
+        if right_name is None or name in included or name.startswith(".") or name.partition("/")[0] in FOLDERS:
+            continue
+        is_built = (path.parent / "SHA256SUMS").exists()  # a build has auxiliary scripts with these names
+        if not is_built and not (site / right_name).exists():
+            misplaced[name] = right_name
+    return misplaced
+
+
 def _list_snippet_paths(folder: Path) -> Iterator[str]:
     """Yields the relative paths of top-level .sh files and of all non-hidden entries in the snippet subfolders."""
     todo = [name for name in os.listdir(folder) if name in FOLDERS or name.endswith(".sh")]

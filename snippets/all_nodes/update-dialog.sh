@@ -30,7 +30,10 @@ run_update_script() {
 # only the warnings of a command stay on the screen, and its last lines if it fails.
 relay_update() {
     place=script # who prints the current line: the script, or a command
+    carriage_return=$(printf '\r')
     while IFS= read -r update_line; do
+        update_line=${update_line%"$carriage_return"} # ssh ends its own messages with one
+        if [ "$2" = reboot ] && is_disconnection "$update_line"; then continue; fi
         case $place:$update_line in
             *:pvegen-begin) place='command' && true >"$results/command.output" ;;
             *pvegen-end) place=script ;;
@@ -48,8 +51,19 @@ relay_update() {
         esac
     done
     # The connection was lost.
-    if [ "$place" = command ]; then print_for_node "$1" "$(tail -n 2 "$results/command.output")"; fi
+    if [ "$place" = command ] && [ -s "$results/command.output" ]; then
+        print_for_node "$1" "$(tail -n 2 "$results/command.output")"
+    fi
     print_progress_line ''
+}
+
+# is_disconnection LINE: returns whether it is a message of ssh about a connection that the other side has ended.
+is_disconnection() {
+    case $1 in
+        'Connection to '*' closed by remote host.') true ;;
+        'Read from remote host '* | 'client_loop: send disconnect: '*) true ;;
+        *) false ;;
+    esac
 }
 
 # relay_command_line NODE LINE

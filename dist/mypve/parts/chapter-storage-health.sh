@@ -2,7 +2,7 @@
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 774f16d3ffedbd2266f24cf23c2303452e106afd8f739b647b899364d0b623c4
+# CHAPTER storage-health 5c4de9a92d122010827584018516cfc94fdf1455710f5bc08ef80dbdce631867
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -35,7 +35,7 @@ expect_backup_storages() {
             # A hook script may enable it for the job, or this node may have no guests.
             note "also: ""a backup job writes to storage $storage_id, which is disabled on this node"
         else
-            failed --fault "storage.missing_target|id=$storage_id" "a backup job writes to storage $storage_id, which does not exist" help 'Add that storage to the description and run apply, or give the job another storage.'
+            failed --fault "storage.missing_target|id=$storage_id" "a backup job writes to storage $storage_id, which does not exist" help 'If the storage is described, fix the failure of its own step, and run apply. Otherwise add it to the description, or give the job another storage.'
         fi
     done
 }

@@ -3,7 +3,7 @@ need_interface() {
     if [ "$phase" != need ]; then return 0; fi
     nics=$(cd /sys/class/net && echo *) || return 0
     need --fault "need.nic|nic=$1" "interface $1 does not exist" \
-        "interface $1 exists" "Correct the name in the description and build again. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
+        "interface $1 exists" "Correct the name in the description and build again. If the other nodes do have that NIC, give this one its own nic, bond or bridge in its [[node]] table. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
     [ ! -d "/sys/class/net/$1/wireless" ] || need --fault "need.nic_wired|nic=$1" "interface $1 is wireless" \
         "interface $1 is not wireless" 'A wireless interface cannot be a bridge port. Use a wired one.' false
     need_free "$1" "$2"

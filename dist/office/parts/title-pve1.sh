@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b9ed9fba048838a3db0c9d40ab8675051528375cbfef2674ee7a1305aea93664'
+digest='8dd22ced8f0093d4c4844822ba67a558cad88641d16b0381adbcf534cd1ab5aa'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3efdf350494bca3826690f4a39a5aa3e69fc8f377ac1bf4eb8a0cc014d9cba72'
+digest='89b35678b91cacc78508cf2e4171fd4c537da7eaf0cd2b826db3eb00e18400d2'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -14,3 +14,8 @@ def can_scripts_ask(manifest: Manifest) -> bool:
 def can_update_all_nodes(manifest: Manifest) -> bool:
     """Returns whether one console can update, stop and start the whole cluster."""
     return parse_version(manifest.version) >= (0, 11)
+
+
+def can_update_in_one_run(manifest: Manifest) -> bool:
+    """Returns whether all_nodes.sh has `update --all`."""
+    return parse_version(manifest.version) >= (0, 13)

@@ -29,7 +29,7 @@ _BASIC_SYNONYMS = {
 }  # fmt: skip
 _OBJECT_SYNONYMS = {
     "address": "server", "comment": "description", "description": "comment", "host": "server", "hostname": "server",
-    "ip": "server",
+    "ip": "server", "port": "dport", "ports": "dport", "protocol": "proto",
 }  # fmt: skip
 _SYNONYMS_BY_TABLE = {
     "backup": {"cron": "schedule", "compression": "compress", "email": "mailto", "vmids": "guests", "vms": "guests"},

@@ -7,8 +7,9 @@ characters. `make_regex_value_type` takes that name, a pattern, the error for ot
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from typing import Any
 
 from pvegen.describe.model.characters import find_invalid_free_text_characters, find_invalid_latin1_text_characters
@@ -36,6 +37,20 @@ STORAGE_ID = make_regex_value_type("storage id", _ID, error_name="invalid_storag
 STORAGE_PATH = make_regex_value_type(
     "absolute path", r"(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.@-]+)+", error_name="invalid_storage_path", max_length=200
 )
+
+
+def _parse_storage_location(value: str) -> str:
+    """Parse the path or export of a storage. The notation of mount(8) for a server gets its own error."""
+    if nfs := re.fullmatch(r"\[?(?P<server>[\w.:-]+)\]?:(?P<export>/[\w./@-]*)", value):
+        lines = f'type = "nfs", server = "{nfs["server"]}" and export = "{nfs["export"]}"'
+    elif smb := re.fullmatch(r"//(?P<server>[\w.-]+)/(?P<share>[\w.$ -]+)/?", value):
+        lines = f'type = "cifs", server = "{smb["server"]}" and share = "{smb["share"]}"'
+    else:
+        return str(STORAGE_PATH.parse(value))
+    raise InvalidValue("server_in_storage_path", value=value, lines=lines)
+
+
+STORAGE_LOCATION = STORAGE_PATH._replace(parse=_parse_storage_location)
 # Names of pools, accounts and similar: one word without characters that are special to any program.
 WORD = make_regex_value_type(
     "word", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,-]*", error_name="value_not_single_word", max_length=200
@@ -52,7 +67,11 @@ CONFIG_ID = make_regex_value_type(
 )
 # The names of hidden Windows shares end with a dollar sign.
 SHARE = make_regex_value_type(
-    "share", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,$-]*", error_name="value_not_single_word", max_length=200
+    "share",
+    "[A-Za-z0-9_/](?: ?[A-Za-z0-9_./:@!+%=,$-])*",
+    error_name="wrong_value_format",
+    max_length=200,
+    form="letters, digits, single spaces and . _ - / : @ ! + % = , $",
 )._replace(faults=find_invalid_free_text_characters)
 # Jobs have no ID before 7.1, so the stricter rule of later versions is a target check (is_valid_backup_job_id).
 JOB_ID = make_regex_value_type("job ID", "[A-Za-z0-9][A-Za-z0-9_.-]+", error_name="invalid_object_id", max_length=100)
@@ -197,6 +216,14 @@ def parse_epoch_seconds(moment: str) -> int:
     return int(datetime.fromisoformat(moment.removesuffix("Z")).replace(tzinfo=UTC).timestamp())
 
 
+def format_toml_moment(value: date) -> str:
+    """Return an unquoted TOML date or date-time as the text of a MOMENT. A time without an offset stays invalid."""
+    if isinstance(value, datetime) and value.tzinfo is not None:
+        with suppress(OverflowError):
+            return value.astimezone(UTC).isoformat().replace("+00:00", "Z")
+    return value.isoformat()
+
+
 def _parse_timestamp(value: str | int) -> str:
     """Validate a date or a UTC timestamp after 1970, and return it unchanged. Proxmox VE writes NEVER as 0."""
     if value in (NEVER, 0, "0"):
@@ -237,6 +264,16 @@ NODE_PRIORITY = make_formatted_string_type(
 TIME = make_regex_value_type(
     "time of day, such as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", error_name="invalid_time_of_day", max_length=5
 )
+
+
+def _parse_backup_time(value: str) -> str:
+    """Parse the time of a backup job. A calendar event that is more than a time belongs to another key."""
+    if not re.fullmatch("[0-9:]*", value) and find_invalid_part(value) is None:
+        raise InvalidValue("calendar_event_as_time", value=value)
+    return str(TIME.parse(value))
+
+
+BACKUP_TIME = TIME._replace(parse=_parse_backup_time)
 
 
 def _parse_calendar_event(value: str) -> str:

@@ -28,6 +28,7 @@ from pvegen.describe.model import characters, kinds
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf
+from pvegen.describe.model.kinds_cluster import MOMENT, format_toml_moment
 from pvegen.describe.model.lookup import find_tables_with_key, format_declared_key, format_table_name
 from pvegen.describe.model.placeholders import AGAIN, BROKEN, make_placeholder_table, make_placeholder_value
 from pvegen.describe.model.source_file import MAX_TOTAL_SIZE, SOURCE_FILE, SourceFile, reject_private_key
@@ -412,6 +413,8 @@ class _Converter:
             return self._load_source_file(path, value)
         if kind is kinds.TARGET and get_toml_type_name(value) in ("integer", "float"):
             value = str(value)  # a version number, for which a target is suggested below
+        if kind is MOMENT and get_toml_type_name(value) in ("date", "datetime"):
+            value = format_toml_moment(value)
         if get_toml_type_name(value) not in kind.base.split(" or "):
             if "enum" in kind.schema and get_toml_type_name(value) in ("integer", "boolean"):
                 self._report_invalid_choice(path, str(value).lower(), kind.schema["enum"])

@@ -153,7 +153,7 @@ class Backup(Table):
         kinds_cluster.STORAGE_ID, "The storage for the backups.", applied_to="`storage`", example='"backup"'
     )
     time: str | None = declare_optional_key(
-        kinds_cluster.TIME,
+        kinds_cluster.BACKUP_TIME,
         "The start time, in the nodes' local time. A job needs either `time` or `schedule`.",
         example='"21:00"',
         applied_to="`schedule`",

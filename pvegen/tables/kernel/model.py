@@ -107,7 +107,7 @@ class Kernel(Table):
     pin: str | None = declare_toml_key(
         PIN,
         "The kernel to boot: an installed release, such as `6.14.11-4-pve`, or a series, which `pvegen update` "
-        "installs and follows. Not on ALT.",
+        "installs and follows. Needs Proxmox VE 7.2; not on ALT.",
         applied_to="`proxmox-boot-tool kernel pin`",
         example='"6.14"',
         default=None,
@@ -115,7 +115,7 @@ class Kernel(Table):
     )
     remove_old: bool | None = declare_toml_key(
         BOOLEAN,
-        "Whether `pvegen update` removes old kernels after a good boot. Not on ALT.",
+        "Whether `pvegen update` removes old kernels after a good boot. Needs Proxmox VE 7.2; not on ALT.",
         applied_to="`update.sh`",
         example="true",
         default=None,

@@ -26,7 +26,8 @@ class Download(Table):
     url: str = declare_toml_key(
         downloads.URL,
         "The address of the file. Proxmox VE downloads it through the datacenter's `http_proxy`, from version 7.0 on. "
-        "The script copies a `file:///PATH` itself, on every target, and tests only its checksum.",
+        "The script copies a `file:///PATH` itself, and tests only its checksum. Before 7.0, that works only for "
+        "`.iso`, `.tar.gz` and `.tar.xz`.",
         applied_to="`pvesh create /nodes/<node>/storage/<id>/download-url`",
         example='"https://images.example.org/debian-13.iso"',
     )
@@ -88,7 +89,7 @@ class Storage(Table):
     )
     disable: bool | None = declare_optional_key(kinds.BOOLEAN, "Whether the storage is disabled.", example="true")
     path: str | None = declare_optional_key(
-        kinds_cluster.STORAGE_PATH, "`dir`, `btrfs`: the directory.", example='"/srv/data"', unmanaged=False
+        kinds_cluster.STORAGE_LOCATION, "`dir`, `btrfs`: the directory.", example='"/srv/data"', unmanaged=False
     )
     is_mountpoint: bool | str | None = declare_optional_key(
         kinds_cluster.MOUNTPOINT,
@@ -136,7 +137,10 @@ class Storage(Table):
         kinds.SERVER, "`nfs`, `cifs`, `pbs`, `esxi`: the server.", example='"10.0.0.9"', unmanaged=False
     )
     export: str | None = declare_optional_key(
-        kinds_cluster.STORAGE_PATH, "`nfs`: path of the export on the server.", example='"/srv/pve"', unmanaged=False
+        kinds_cluster.STORAGE_LOCATION,
+        "`nfs`: path of the export on the server.",
+        example='"/srv/pve"',
+        unmanaged=False,
     )
     share: str | None = declare_optional_key(
         kinds_cluster.SHARE, "`cifs`: the share.", example='"pve"', unmanaged=False

@@ -377,7 +377,8 @@ def test_the_start_page_of_an_older_build_has_no_option_that_its_scripts_lack(bu
     manifest = read_manifest("", create_bundle_from_folder(build_folder).files)
     assert "--ask" in render_start_here(manifest)
     assert "--ask" not in render_start_here(manifest._replace(version="0.9.0"))
-    assert "sh all_nodes.sh update" in render_start_here(manifest)
+    assert "sh all_nodes.sh update --all\n" in render_start_here(manifest)
+    assert "sh all_nodes.sh update\n" in render_start_here(manifest._replace(version="0.12.0"))
     assert "sh all_nodes.sh update" not in render_start_here(manifest._replace(version="0.10.0"))
 
 

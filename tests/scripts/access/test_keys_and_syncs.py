@@ -24,7 +24,7 @@ keyring = false
 id = "files"
 type = "cifs"
 server = "10.0.0.9"
-share = "pve"
+share = "Team Files"
 username = "pve"
 
 [[realm]]
@@ -61,6 +61,7 @@ def test_secrets_are_stored_intact_and_the_realm_sync_job_is_created(make: Make)
     for password in ("Sя cret", "S cret"):
         support.run(box, "secret", "storage/files", "--password-fd", "0", stdin=f"{password}\n").expect(0)
         assert box.read("/etc/pve/priv/storage/files.pw") == f"password={password}\n"
+    assert "\tshare Team Files\n" in box.read("/etc/pve/storage.cfg")
     support.verify(box).expect(0)
 
 

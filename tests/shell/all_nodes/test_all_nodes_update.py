@@ -187,6 +187,14 @@ def test_only_messages_warnings_and_failures_stay_on_the_screen(console: Console
     assert result.stdout.splitlines() == [f"pve2: {line}" for line in shown.split("|")]
 
 
+@pytest.mark.parametrize("start", ["", "pvegen-begin"])
+def test_a_closed_connection_is_shown_except_at_a_reboot(console: Console, start: str) -> None:
+    closed = "Connection to 10.0.0.2 closed by remote host."
+    relay = f"{STATE}; printf '%s\\n%s\\r\\n' '{start}' '{closed}' | relay_update pve2"
+    assert console.run_functions(f"{relay} reboot").stdout == ""
+    assert console.run_functions(f"{relay} packages").stdout == f"pve2: {closed}\n"
+
+
 def test_the_console_and_the_workstation_agree_on_what_is_a_loop(console: Console) -> None:
     choose = random.Random(1).choice
     commands, expected = [], []

@@ -22,6 +22,7 @@ from pvegen.shell import layout, lint, quote, snippets
 from pvegen.shell.lint_input import build_lint_input, build_stub_function, scan_identifiers
 from pvegen.shell.rendered_script import RenderedScript
 from pvegen.shell.runtime import END
+from pvegen.shell.site import find_misplaced_snippets
 
 SIXTEEN_NODES = next(path for path in workstation.FIXTURES if path.stem == "sixteen_nodes")
 SHAPE_COUNTS = {"sixteen_nodes": 2, "thirty_two_nodes": 2}
@@ -334,11 +335,26 @@ def test_a_custom_snippet_that_is_not_a_regular_file_is_refused(
 @pytest.mark.not_quick
 def test_a_snippets_folder_may_contain_included_and_unrelated_files(tmp_path: Path) -> None:
     site = _write_custom_snippet(tmp_path, "steps/stub.sh", "step_stub() {\n{% include 'steps/more/helper.sh' %}\n}\n")
-    for name in ("steps/more/helper.sh", "README.md", ".git/x", "docs/notes.txt", "steps/.stub.sh.swp"):
+    for name in ("steps/more/helper.sh", "README.md", ".git/x", "docs/notes.txt", "old/stub.sh", "steps/.stub.sh.swp"):
         (site / name).parent.mkdir(parents=True, exist_ok=True)
         (site / name).write_text("    :\n")
     done = _build_with_snippets(site, tmp_path)
-    assert done.returncode == 0, done.stderr
+    assert done.returncode == 0 and "is ignored" not in done.stderr, done.stderr
+
+
+@pytest.mark.not_quick
+def test_a_snippet_in_an_unknown_subfolder_is_named_with_its_right_place(tmp_path: Path) -> None:
+    site = _write_custom_snippet(tmp_path, "step/time.sh", STUB)
+    for name in ("node/names.step.sh", "own/files/chrony.conf", "dist/a/update.sh", "dist/a/SHA256SUMS", "bin/x.sh"):
+        (site / name).parent.mkdir(parents=True, exist_ok=True)
+        (site / name).write_text(STUB)
+    assert find_misplaced_snippets(site) == {
+        "node/names.step.sh": "steps/names.sh",
+        "own/files/chrony.conf": "files/chrony.conf",
+        "step/time.sh": "steps/time.sh",
+    }
+    done = _build_with_snippets(site, tmp_path)
+    assert done.returncode == 0 and f"move it to {site}/steps/time.sh" in done.stderr
 
 
 @pytest.mark.not_quick

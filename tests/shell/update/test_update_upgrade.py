@@ -118,6 +118,12 @@ def test_the_script_of_another_cluster_is_refused(node: ScriptedNode, action: st
     assert done.returncode == 78 and "smaller" in done.stderr and node.list_calls("^(apt-get|qm|ssh)") == []
 
 
+def test_a_node_that_has_not_joined_is_named(node: ScriptedNode) -> None:
+    (node.root / "etc/corosync/corosync.conf").unlink()
+    done = node.call("main")
+    assert done.returncode == 78 and "pve1 is not a member" in done.stderr and "pvegen apply" in done.stderr
+
+
 @pytest.mark.not_quick
 def test_the_script_of_another_standalone_node_is_refused(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, nodes=("pve1",))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from helpers.workstation import describe_small_cluster
+from helpers.workstation import describe_small_cluster, load_view_from_text
 
 from pvegen.main import run
 from pvegen.messages.errors import run_with_error_handling
@@ -55,7 +55,38 @@ def test_a_mistyped_group_names_the_described_one(
     assert ("Did you mean admins?" in output) == is_typo
 
 
-def test_an_unquoted_date_asks_for_quotes(description: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    description.write_text(description.read_text() + '[[user]]\nname = "anna@pve"\nexpire = 2027-01-31\n')
+@pytest.mark.parametrize(
+    ("tables", "hint"),
+    [
+        ('[[user]]\nname = "anna@pve"\ncomment = 2027-01-31', "help: Put it in quotes."),
+        ('[[user]]\nname = "anna@pve"\nexpire = 2027-01-31T18:00:00', "PVE625"),
+        ('[[user]]\nname = "anna@pve"\nexpire = 9999-12-31T23:00:00-05:00', "PVE625"),
+        ('[[backup]]\nstorage = "local"\ntime = "sat 02:00"', 'schedule = "sat 02:00"'),
+        ('[[backup]]\nstorage = "local"\ntime = "2:00"', "PVE660"),
+        ('[[storage]]\nid = "nas"\ntype = "nfs"\npath = "nas:/srv/pve"', 'server = "nas" and export = "/srv/pve"'),
+        ('[[storage]]\nid = "nas"\ntype = "nfs"\nexport = "[fd00::9]:/srv"', 'server = "fd00::9" and export = "/srv"'),
+        ('[[storage]]\nid = "nas"\ntype = "cifs"\npath = "//nas/pve"', 'server = "nas" and share = "pve"'),
+        ('[[storage]]\nid = "nas"\ntype = "cifs"\nserver = "nas"\nshare = "a  b"', "single spaces"),
+        ('[[firewall.rule]]\ntype = "in"\naction = "ACCEPT"\nport = "22"', 'dport = "22"'),
+    ],
+)
+def test_a_familiar_notation_gets_the_right_one(
+    description: Path, capsys: pytest.CaptureFixture[str], tables: str, hint: str
+) -> None:
+    description.write_text(f"{description.read_text()}{tables}\n")
     assert run(["check"]) == 1
-    assert "help: Put it in quotes." in "".join(capsys.readouterr())
+    assert hint in "".join(capsys.readouterr())
+
+
+@pytest.mark.parametrize(
+    ("unquoted", "text"),
+    [
+        ("2027-01-31", "2027-01-31"),
+        ("2027-01-31T18:00:00Z", "2027-01-31T18:00:00Z"),
+        ("2027-02-01 01:00:00+03:00", "2027-01-31T22:00:00Z"),
+    ],
+)
+def test_an_unquoted_expiry_date_equals_the_quoted_one(description: Path, unquoted: str, text: str) -> None:
+    tables = f'[[user]]\nname = "anna@pve"\nexpire = {unquoted}\n'
+    view = load_view_from_text(description.read_text() + tables, description.parent)
+    assert view.description.user[0].expire == text

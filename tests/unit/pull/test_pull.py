@@ -90,6 +90,8 @@ class Pulled:
         (DAILY, "keep_last = 2\nkeep_daily = 7\nkeep_weekly = 0", "", []),
         (ANNA, "enable = false", "", ["+enable = true"]),
         (ANNA, 'expire = "2037-01-31"', 'expire = "2037-01-30"', ['+expire = "2037-01-30"']),
+        (ANNA, "expire = 2037-01-31", 'expire = "2037-01-30"', ['+expire = "2037-01-30"']),
+        (ANNA, "expire = 2037-01-31 18:00:00Z # why", 'expire = "2037-01-20"', ['+expire = "2037-01-20" # why']),
         (ANNA, 'expire = "2037-01-31"', "", []),
         (GROUPS + ANNA, 'groups = ["ops"]', "", ["+groups = []"]),
         (HA, 'state = "started"', 'state = "disabled"', ['+state = "disabled"']),
