@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pvegen.remote import run_message
-from pvegen.remote.nodes import HOME, Cluster, Node
+from pvegen.remote.nodes import HOME, Cluster, Node, includes_join
 from pvegen.remote.ssh import is_root_destination
 
 _CREATE_KEY = ("apply", "--only", "trust", "--quiet")
@@ -32,7 +32,8 @@ def list_manual_commands(
         yield from _list_plan_check_commands(nodes, arguments)
 
     for node in nodes:
-        member = nodes_by_name[node.joins] if node.joins and call == "apply" else None
+        needs_member = call == "apply" and (cluster.join != "api" or includes_join(arguments))
+        member = nodes_by_name[node.joins] if node.joins and needs_member else None
         heading = run_message("by_hand_joins" if member else "by_hand_node", node=node.name, member=node.joins)
         yield f"\n# {heading}"
         if call != "status" and not checks_plans:

@@ -247,7 +247,7 @@ class NodeRunner:
 
         if (
             not self._logins.is_about_to_join(node)
-            or self._logins.is_joining_through_api(node)
+            or self._request.cluster.join == "api"
             or self._request.cluster.trust == "keys"
         ):
             return contextlib.nullcontext()

@@ -6,6 +6,7 @@ import hashlib
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -234,3 +235,8 @@ def add_default_user(destination: str, user: str) -> str:
         return destination
     scheme, slashes, rest = destination.rpartition("://")
     return f"{scheme}{slashes}{user}@{rest}"
+
+
+def includes_join(script_options: Sequence[str]) -> bool:
+    """Return False if the options of a node script select a single step other than the join."""
+    return dict(pairwise(script_options)).get("--only", "join") == "join"

@@ -15,7 +15,7 @@ from pvegen.remote.change import (
     find_manual_change,
 )
 from pvegen.remote.login import Login, check_login, explain_failed_logins
-from pvegen.remote.nodes import Node
+from pvegen.remote.nodes import Node, includes_join
 from pvegen.remote.parallel import run_parallel
 from pvegen.remote.session_output import SessionOutput
 from pvegen.remote.session_request import (
@@ -109,7 +109,8 @@ class SessionLogins:
 
     def is_joining_through_api(self, node: Node) -> bool:
         """Return whether this run will join the node through the API, which needs the root password."""
-        return self.is_about_to_join(node) and self._request.cluster.join == "api"
+        request = self._request
+        return self.is_about_to_join(node) and request.cluster.join == "api" and includes_join(request.options)
 
     def find_manual_change(self) -> ManualChange | None:
         """Return the manual steps that the running cluster needs, if any. It changes nothing."""

@@ -235,6 +235,19 @@ def test_a_join_through_the_api_gets_the_members_fingerprint_and_password(capsys
     assert capsys.readouterr().out == format_node_lines("pve2", run_message("left_open"), error)
 
 
+@pytest.mark.parametrize(("step", "is_join"), [("bridge", False), ("join", True)])
+def test_a_single_step_needs_the_members_certificate_only_for_the_join(step: str, is_join: bool) -> None:
+    cluster = make_cluster(join="api", trust="password")
+    member, node, _ = (node.ssh for node in cluster.nodes)
+    node.answer("greet", greet("new"))
+    member.answer("fingerprint", fail("no certificate", 1))
+    assert make_session(cluster, "apply", ["pve2"], "--only", step).run(1) != is_join
+    assert node.list_script_runs() == ([] if is_join else [f"apply --only {step}"])
+    assert not member.list_calls("keys")
+    commands = list_manual_commands(cluster, cluster.nodes[1:2], "apply", ["--only", step], Path)
+    assert any("fingerprint" in command for command in commands) == is_join
+
+
 @pytest.mark.parametrize("state", ["new", "standalone"])
 @pytest.mark.parametrize("options", [(), ("--only", "create")])
 def test_a_new_first_node_does_not_create_a_second_cluster(state: str, options: tuple[str, ...]) -> None:
