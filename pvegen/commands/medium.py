@@ -68,14 +68,20 @@ def _parse_mount(_context: click.Context, _option: click.Parameter, path: str) -
     callback=_parse_repositories,
     help="The origin of a [[packages.repository]]; can be repeated.",
 )
-@click.option("--auth", type=options.FILE_PATH, metavar="FILE", help="Passwords, in the format of APT's auth.conf.")
+@click.option(
+    "--auth",
+    multiple=True,
+    type=options.FILE_PATH,
+    metavar="FILE",
+    help="Passwords, in the format of APT's auth.conf; can be repeated.",
+)
 @click.option("--mount", default="/usb", metavar="PATH", callback=_parse_mount, help="DIR on the nodes. Default: /usb.")
 @click.option("--description", type=options.FILE, default=DEFAULT, metavar="FILE", help="Default: cluster.toml.")
 def command(
     report: Path,
     folder: Path,
     repository: dict[str, str],
-    auth: Path | None,
+    auth: tuple[Path, ...],
     mount: str,
     description: str,
     **vendors: PackageRepository | None,
@@ -101,7 +107,7 @@ def command(
         raise medium_error("no_folder", path=folder)
 
     mirrors = Mirrors({key: mirror for key, mirror in vendors.items() if mirror}, repository)
-    request = Request(folder, mount, mirrors, normalize_text_bytes(auth.read_bytes()) if auth else b"")
+    request = Request(folder, mount, mirrors, [normalize_text_bytes(path.read_bytes()) for path in auth])
     # A node's APT reads the medium as an unprivileged user.
     previous_umask = os.umask(0o022)
     try:

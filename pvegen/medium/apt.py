@@ -54,7 +54,7 @@ class Apt:
     def __init__(self, folder: Path, architectures: Sequence[str], *, is_online: bool = False) -> None:
         self.folder, self.lists = folder, folder / "var/lib/apt/lists"
         self.architecture = architectures[0]
-        for path in ("apt.conf.d", "preferences.d", "trusted.gpg.d"):
+        for path in ("apt.conf.d", "auth.conf.d", "preferences.d", "trusted.gpg.d"):
             (folder / "etc/apt" / path).mkdir(parents=True)
         for path in ("var/lib/apt/lists/partial", "var/cache/apt/archives/partial"):
             (folder / path).mkdir(parents=True)

@@ -29,12 +29,12 @@ from pvegen.targets import Target
 
 
 class Request(NamedTuple):
-    """The medium's folder here, its path on the nodes, the mirrors, and the content of a password file for APT."""
+    """The medium's folder here, its path on the nodes, the mirrors, and the contents of password files for APT."""
 
     folder: Path
     mount: str
     mirrors: Mirrors
-    passwords: bytes
+    passwords: Sequence[bytes]
 
 
 class _Route(NamedTuple):
@@ -115,7 +115,7 @@ def _list_source_folders(
 
 
 def _select_copies(repositories: Iterable[Repository], copied: Mapping[Repository, Repository]) -> list[Repository]:
-    """Returns the repositories as they were copied: without the absent components and optional repositories."""
+    """Returns the repositories as they were copied: without the absent suites, components and repositories."""
     return [copied[repository] for repository in repositories if repository in copied]
 
 
@@ -126,10 +126,12 @@ def _needs_upgrade(node: NodeData, target: Target, older: Target) -> bool:
     return major not in target.pve["series"]
 
 
-def _create_online_apt(folder: Path, routes: Sequence[_Route], passwords: bytes) -> Apt:
+def _create_online_apt(folder: Path, routes: Sequence[_Route], passwords: Sequence[bytes]) -> Apt:
     architectures = dict.fromkeys(name for route in routes for name in route.data.state.architectures)
     apt = Apt(folder, list(architectures), is_online=True)
-    apt.write("etc/apt/auth.conf", passwords, mode=0o600)
+    # APT takes the first login that fits. An entry without a password must not get that of the next file.
+    for number, content in enumerate(passwords):
+        apt.write(f"etc/apt/auth.conf.d/{number:04}.conf", content, mode=0o600)
     return apt
 
 

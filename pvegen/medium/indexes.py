@@ -25,13 +25,13 @@ def get_download_url(repository: Repository) -> str:
 def copy_indexes(apt: Apt, repositories: Iterable[Repository], copy: Path) -> dict[Repository, Repository]:
     """Downloads the indexes to each repository's folder in `copy`. Raises UserError if one is missing or not signed.
 
-    Returns each copied repository, with the components that it really has.
+    Returns each copied repository, with the suites and components that it really has.
     """
     copied = {}
     for repository in repositories:
         try:
-            files = _download_signed_indexes(apt, repository)
-            copied[repository] = _drop_absent_components(repository, files, apt.architecture)
+            present, files = _download_present_parts(apt, repository)
+            copied[repository] = _drop_absent_components(present, files, apt.architecture)
         except UserError:
             if not repository.is_optional:
                 raise
@@ -44,8 +44,42 @@ def copy_indexes(apt: Apt, repositories: Iterable[Repository], copy: Path) -> di
     return copied
 
 
+def _download_present_parts(apt: Apt, repository: Repository) -> tuple[Repository, dict[str, bytes]]:
+    """Returns the repository without the optional parts that its mirror lacks, and its indexes. Raises UserError.
+
+    For example, a snapshot of proxmox-offline-mirror has one suite and some of its components (create_snapshot in
+    mirror.rs). Its Release file lists all components.
+    """
+    try:
+        return repository, _download_signed_indexes(apt, repository)
+    except AptFailure as failure:
+        part = _find_absent_part(repository, failure.output)
+        if part is None:
+            raise medium_error("no_indexes", url=repository.url, output=failure.output) from None
+
+    result = _download_present_parts(apt, repository.omit(part))
+    message = "without_suite" if part in repository.suites else "without_component"
+    print_wrapped(medium_message(message, url=repository.url, name=part))
+    return result
+
+
+def _find_absent_part(repository: Repository, errors: str) -> str | None:
+    """Returns Debian's suite of updates, or a component after the first, if APT reports it as not found.
+
+    For any other error of a server, APT does not say that the Release file is missing (pkgAcqMetaClearSig::Failed).
+    """
+    updates = f"{repository.release}-updates"
+    is_optional = repository.folder == f"{repository.release}/system" and updates in repository.suites
+    if is_optional and f" {updates} Release' does not have a Release file" in errors:
+        return updates
+    for component in repository.components[1:]:
+        if re.search(rf"Failed to fetch \S+/dists/\S+/{re.escape(component)}/\S+  (404 |Failed to stat)", errors):
+            return component
+    return None
+
+
 def _download_signed_indexes(apt: Apt, repository: Repository) -> dict[str, bytes]:
-    """Returns the files whose checksums the vendor has signed, because the nodes accept no others.
+    """Returns the files whose checksums the vendor has signed, because the nodes accept no others. Raises AptFailure.
 
     APT keeps a download unchanged only if it already has the requested compression (StageDownloadDone in
     acquire-item.cc), so each compression is tried.
@@ -104,11 +138,8 @@ def _download_indexes(apt: Apt, repository: Repository, compression: str) -> dic
         for target in ("Packages", "Translations")
         for setting in ("KeepCompressed=true", f"KeepCompressedAs={compression}")
     ]
-    try:
-        indexes = apt.list_downloads("update")
-        apt.run("apt-get", "-qq", "-opkgCacheFile::Generate=false", *options, "update")
-    except AptFailure as failure:
-        raise medium_error("no_indexes", url=repository.url, output=failure.output) from None
+    indexes = apt.list_downloads("update")
+    apt.run("apt-get", "-qq", "-opkgCacheFile::Generate=false", *options, "update")
 
     files = {}
     for index in indexes:

@@ -44,6 +44,13 @@ class Repository(NamedTuple):
         """Debian's name of the release, which is the first part of `folder`."""
         return self.folder.partition("/")[0]
 
+    def omit(self, part: str) -> Repository:
+        """Returns the repository without this suite or component."""
+        return self._replace(
+            suites=tuple(name for name in self.suites if name != part),
+            components=tuple(name for name in self.components if name != part),
+        )
+
     def format_entries(self, url: str, *options: str) -> str:
         """Returns its lines for a source file."""
         start = f"deb [{' '.join(options)}]" if options else "deb"

@@ -8,6 +8,7 @@ import io
 import lzma
 import re
 import shutil
+import ssl
 import subprocess
 import tarfile
 import tempfile
@@ -16,6 +17,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import cache, partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -24,6 +26,7 @@ from helpers.update_support import ScriptedNode
 DATE = "Date: Wed, 01 Jan 2025 00:00:00 UTC"
 PROXMOX_KEYRING = "usr/share/keyrings/proxmox-archive-keyring.gpg"
 DEBIAN_KEYRING = "usr/share/keyrings/debian-archive-keyring.gpg"
+DEBIAN_COMPONENTS = ("main", "contrib", "non-free", "non-free-firmware")
 
 
 def _run_gpg(secret: bytes, *commands: tuple[Sequence[str], bytes]) -> list[bytes]:
@@ -119,6 +122,30 @@ def publish(
     write_file(folder / "InRelease", _sign(vendor, release))
 
 
+def publish_snapshot(
+    root: Path, suite: str, mirrored: Sequence[str], packages: Sequence[str] = ("any 1",), heading: str = DATE
+) -> None:
+    """Writes one suite of Debian as proxmox-offline-mirror does (create_snapshot in its mirror.rs).
+
+    The Release file is Debian's own, so it lists all components. Only the `mirrored` ones have their indexes, each also
+    uncompressed, but not in the folders by-hash that the Release file announces (fetch_index_file).
+    """
+    publish(root, suite, "main", "debian", packages)
+    folder = root / "dists" / suite
+    indexes = {"binary-amd64/Packages": (folder / "main/binary-amd64/Packages").read_bytes()}
+    indexes["i18n/Translation-en"] = b"Package: other\nDescription-md5: 0\nDescription-en: d\n"
+    indexes |= {f"{name}.xz": lzma.compress(data, preset=0) for name, data in indexes.items()}
+    shutil.rmtree(folder / "main")
+
+    release = f"{heading}\nArchitectures: amd64\nSuite: {suite}\nCodename: {suite}\nAcquire-By-Hash: yes\n"
+    release += f"Components: {' '.join(DEBIAN_COMPONENTS)}\nSHA256:\n"
+    for component, (name, data) in product(DEBIAN_COMPONENTS, indexes.items()):
+        release += f" {hashlib.sha256(data).hexdigest()} {len(data)} {component}/{name}\n"
+        if component in mirrored:
+            write_file(folder / component / name, data)
+    write_file(folder / "InRelease", _sign("debian", release))
+
+
 def write_file(path: Path, data: bytes) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_bytes(data)
@@ -128,6 +155,7 @@ class Server(ThreadingHTTPServer):
     """A mirror, or a proxy for any host. It breaks off each file whose name contains `broken`, and can resume one.
 
     requests: the path of each, with its range. authorization: the header that it requires.
+    errors: {part of a path: the status with which it is answered}.
     """
 
     def __init__(self, root: Path) -> None:
@@ -135,6 +163,7 @@ class Server(ThreadingHTTPServer):
         self.root, self.url = root, f"http://127.0.0.1:{self.server_port}"
         self.requests: list[str] = []
         self.broken = self.authorization = ""
+        self.errors: dict[str, int] = {}
 
     def list_package_requests(self) -> list[str]:
         return [request.rpartition("/")[2] for request in self.requests if ".deb" in request]
@@ -148,6 +177,10 @@ class _Handler(SimpleHTTPRequestHandler):
         self.server.requests.append(f"{self.path} {wanted_range}".strip())
         name = self.path.split("/", 3)[3] if "://" in self.path else self.path
         path = Path(self.translate_path(name))
+        for part, status in self.server.errors.items():
+            if part in name:
+                self.send_error(status)
+                return
         if self.headers.get("Authorization", "") != self.server.authorization or not path.is_file():
             self.send_error(401 if path.is_file() else 404)
             return
@@ -166,8 +199,14 @@ class _Handler(SimpleHTTPRequestHandler):
 
 
 @contextmanager
-def serve(root: Path) -> Iterator[Server]:
+def serve(root: Path, certificate: Path | None = None) -> Iterator[Server]:
+    """Provides a server on loopback. With the file of a certificate and its key, it uses HTTPS."""
     with Server(root) as server:
+        if certificate:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(certificate)
+            server.socket = context.wrap_socket(server.socket, server_side=True)
+            server.url = server.url.replace("http:", "https:")
         thread = threading.Thread(target=server.serve_forever, args=[0.01])
         thread.start()
         try:

@@ -23,6 +23,7 @@ from helpers.medium_support import (
     create_key,
     format_report,
     publish,
+    publish_snapshot,
     serve,
     write_file,
 )
@@ -258,6 +259,33 @@ def test_the_enterprise_repository_is_reached_through_a_proxy_with_a_password_fi
     assert site.make("--auth", "auth", tables=tables) == UPDATES
     assert all(request.startswith("http://127.0.0.2/") for request in site.server.requests)
     assert not any(b"SECRET" in data for data in workstation.read_tree(site.medium).values())
+
+
+def test_each_password_file_is_used(site: Site) -> None:
+    site.server.authorization = f"Basic {base64.b64encode(b'KEY:SECRET').decode()}"
+    for name, folder in (("debian.conf", "debian"), ("pve.conf", "pve")):
+        # The first one also covers debian-security. Neither ends in a newline.
+        write_file(site.folder / name, f"machine {site.server.url}/{folder} login KEY password SECRET".encode())
+    site.make("--auth", "pve.conf", status=1)
+    assert site.make("--auth", "debian.conf", "--auth", "pve.conf") == UPDATES
+
+
+@pytest.mark.parametrize("is_local", [False, True], ids=["http", "file"])
+def test_a_snapshot_of_one_suite_and_some_components_is_enough(site: Site, is_local: bool) -> None:
+    path = "debian_trixie_main/2026-12-01T08:00:00Z"
+    publish_snapshot(site.server.root / path, "trixie", ["main", "contrib"], DEBIAN)
+    top = f"file://{site.server.root}" if is_local else site.server.url
+    assert site.make("--system", f"{top}/{path}", "--security", f"{site.server.url}/debian-security") == UPDATES
+    assert site.has_printed("without_suite", name="trixie-updates")
+    assert site.has_printed("without_component", url=f"{top}/{path}", name="non-free-firmware")
+    assert site.node.describe_update() == "small 4 updates are available, no reboot needed"
+
+
+@pytest.mark.parametrize("errors", [{"trixie-updates": 403}, {"/debian/dists/trixie/": 404}], ids=["updates", "base"])
+def test_only_a_suite_of_updates_that_is_not_found_is_omitted(site: Site, errors: dict[str, int]) -> None:
+    site.server.errors = errors
+    site.make(status=1)
+    assert site.has_printed("no_indexes") and not site.has_printed("without_suite")
 
 
 def test_an_index_cannot_place_a_file_outside_its_repository(site: Site) -> None:
