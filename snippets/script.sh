@@ -44,6 +44,10 @@ esac
 if [ "$copy" = "$0" ]; then
     # Restart once in a clean environment, because the caller's variables and functions could clash with ours. Keep
     # only the SSH connection, and what pvegen and its helper scripts pass to this script.
+{% set uses_apt = "packages" in step_names or "repositories" in step_names or "install" in step_names %}
+{% if uses_apt %}
+    # A failed download names the proxy variables that were set. Their values may have passwords.
+{% endif %}
     if [ "${pvegen:-}" != clean ]; then
         exec env -i pvegen=clean \
             SSH_CONNECTION="${SSH_CONNECTION:-}" \
@@ -54,6 +58,9 @@ if [ "$copy" = "$0" ]; then
             ${PVEGEN_TIME:+PVEGEN_TIME="$PVEGEN_TIME"} \
             ${PVEGEN_RETURNS:+PVEGEN_RETURNS="$PVEGEN_RETURNS"} \
             ${PVEGEN_APPLIES:+PVEGEN_APPLIES=yes} \
+{% if uses_apt %}
+            PVEGEN_PROXY_VARIABLES="${http_proxy:+ http_proxy}${https_proxy:+ https_proxy}" \
+{% endif %}
             /bin/sh "$0" "$@"
     fi
     # Restart in bash if cp is built in. The built-in cp and sed of busybox lack options that we need.

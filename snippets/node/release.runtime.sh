@@ -39,13 +39,27 @@ read_pve_version() {
 # need_packages NAME...: requires that these packages are installed, or that this run installs them.
 need_packages() {
     query_packages "$@"
-    missing=''
+    missing='' unfinished=''
     for package in "$@"; do
         if will_provide package "$package"; then continue; fi
-        if will_provide removal "$package" || ! read_package "$package"; then missing="$missing$package "; fi
+        if will_provide removal "$package"; then
+            missing="$missing$package "
+        elif ! read_package "$package"; then
+            if [ -n "$package_version" ]; then unfinished="$unfinished$package "; else missing="$missing$package "; fi
+        fi
     done
+    if [ -n "$unfinished" ]; then report_unfinished_packages "${unfinished% }"; fi
     need {{ check("need.packages", names=v("$*"), missing=v("${missing% }")) }} {{ m("need.packages_do", names=v("${missing% }")) }} \
         test -z "$missing"
+}
+
+# report_unfinished_packages "NAME...": fails a requirement for these packages. verify accepts a running installation.
+report_unfinished_packages() {
+    if ! is_dpkg_locked; then
+        need_failed {{ fault("packages.interrupted") }} {{ m("packages.interrupted_do") }} '' "$1"
+    elif [ "$call" != verify ]; then
+        need_failed {{ fault("packages.locked") }} {{ m("packages.locked_do") }} '' "$1"
+    fi
 }
 
 # will_have_program PROGRAM PACKAGE...: returns whether the program is available after this run's package changes. Each

@@ -5,11 +5,12 @@
 {!# RELEASE is a code name such as trixie. AGE is "older" for an entry of an earlier release. $described_sources has
     the records of the repository that is being checked. #!}
 
-# list_planned_sources RELEASE: prints the records of classify_apt_sources for the node, after the changes so far.
+# list_planned_sources RELEASE [MIRROR]: prints the records of classify_apt_sources for the node, after the changes so
+# far.
 list_planned_sources() {
     for planned_source in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         with_planned_file "$planned_source" list_apt_entries "$planned_source"
-    done | classify_apt_sources "$1"
+    done | classify_apt_sources "$@"
 }
 
 # expect_repository RELEASE NAME TEXT: checks the repository that a source file with this name and text describes.

@@ -17,20 +17,34 @@ open_apt_lists() {
 # copy_apt_configuration: copies /etc/apt. APT reads keys as the user _apt, but other files may hold passwords.
 copy_apt_configuration() {
     cp -RLp /etc/apt "$apt_dir/etc" 2>/dev/null # APT too ignores a dangling link
-    rm -rf "$apt_dir/etc/sources.list" "$apt_dir/etc/sources.list.d"
-    mkdir -p "$apt_dir/etc/sources.list.d" "$apt_dir/lists/partial" && true >"$apt_dir/etc/sources.list" || return 1
-    for apt_original in $(list_future_apt_files); do
+    mkdir -p "$apt_dir/lists/partial" && copy_apt_sources || return 1
+    for apt_original in $(list_future_apt_files | grep -v -e '^/etc/apt/sources[.]list'); do
         apt_copied=$apt_dir/etc/${apt_original#/etc/apt/}
         mkdir -p "${apt_copied%/*}" && read_future_apt_file "$apt_original" >"$apt_copied" || return 1
         case $apt_original in
-            /etc/apt/sources.list*)
-                chmod 600 "$apt_copied" && sed -i "s,/etc/apt/,$apt_dir/etc/,g" "$apt_copied" || return 1
-                ;;
             /etc/apt/auth.conf* | /etc/apt/apt.conf*) chmod 600 "$apt_copied" || return 1 ;;
             *) ;;
         esac
     done
-    chmod 755 "$apt_dir"
+    # The files of TLS may be new too.
+    list_site_apt_files "$apt_dir/etc" | while read -r apt_copied; do
+        sed -i -E "/(CaInfo|SslCert|SslKey)[[:blank:]]/I s,\"/etc/apt/,\"$apt_dir/etc/,g" "$apt_copied" || exit 1
+    done && chmod 755 "$apt_dir"
+}
+
+# copy_apt_sources: gives the copy all the source files that APT reads after this run, and no others.
+copy_apt_sources() {
+    rm -rf "$apt_dir/etc/sources.list" "$apt_dir/etc/sources.list.d"
+    mkdir -p "$apt_dir/etc/sources.list.d" && true >"$apt_dir/etc/sources.list" || return 1
+    for future_source in $(list_future_apt_files | grep -e '^/etc/apt/sources[.]list'); do
+        read_future_apt_file "$future_source" | put_apt_source "$future_source" || return 1
+    done
+}
+
+# put_apt_source PATH <TEXT: writes the copy of a source file, whose keys are then those in the copy.
+put_apt_source() {
+    copied_path=$apt_dir/etc/${1#/etc/apt/}
+    mkdir -p "${copied_path%/*}" && sed "s,/etc/apt/,$apt_dir/etc/,g" >"$copied_path" && chmod 600 "$copied_path"
 }
 
 # write_apt_options: writes a file that APT reads before the node's configuration, and one that it reads after it.
@@ -38,6 +52,7 @@ write_apt_options() {
     printf 'Dir::Etc "%s/etc/";\n' "$apt_dir" >"$apt_dir/first.conf" || return 1
     proxy_option=$(print_apt_proxy_option "${described_proxy:-}" "$apt_dir/etc")
     other_apt_proxy=$(locate_undescribed_apt_proxy "${described_proxy:-}" "$apt_dir/etc")
+    authorities_option=$(write_apt_authorities) || return 1
     (umask 077 && true >"$apt_dir/apt.conf") || return 1 # the proxy may have a password
     # The hooks of "update" would change the node. By default, a simulation writes to /var/log/apt.
     cat >"$apt_dir/apt.conf" <<END
@@ -49,9 +64,8 @@ Dir::Cache::srcpkgcache "$apt_dir/srcpkgcache.bin";
 Dir::Log::Planner "";
 #clear APT::Update;
 #clear Scripts::AptGet::Update;
-#clear Acquire::Languages;
-Acquire::Languages "none";
 $proxy_option
+$authorities_option
 APT::Update::Error-Mode "any";
 APT::Install-Recommends "false";
 APT::Install-Suggests "false";
@@ -61,6 +75,25 @@ DPkg::Lock::Timeout "60";
 DPkg::Use-Pty "false";
 DPkg::Options { "--force-confdef"; "--force-confold"; };
 END
+}
+
+# write_apt_authorities: writes the CA certificates that the node trusts after this run, and prints the line that gives
+# them to APT. It does nothing if they stay the same, or if APT's configuration names its own.
+write_apt_authorities() {
+    if [ -z "${future_authorities:-}" ]; then return 0; fi
+    own_authorities=$(APT_CONFIG=$apt_dir/first.conf apt-config dump | grep -i -E -e '^Acquire::https?::CaInfo "[^"]')
+    if [ -n "$own_authorities" ]; then return 0; fi
+    {
+        cat "$(existing /etc/ssl/certs/ca-certificates.crt)"
+        printf '%s\n' "$future_authorities"
+    } >"$apt_dir/authorities.crt" || return 1
+    printf 'Acquire::https::CaInfo "%s";\n' "$apt_dir/authorities.crt"
+}
+
+# use_only_apt_source PATH CONTENT: leaves the copy with this one source file.
+use_only_apt_source() {
+    limit_apt_sources ''
+    printf '%s' "$2" | put_apt_source "$1" || cannot_write /dev/shm
 }
 
 # limit_apt_sources "NAME...": empties the copy of each source file, except NAME.list and NAME.sources.
@@ -86,33 +119,6 @@ query_apt() {
     return "$apt_query_status"
 }
 
-# download_with_apt URI: returns whether APT can download the file, and sets $actual to its errors.
-download_with_apt() {
-    apt_output=$(APT_CONFIG=$apt_dir/first.conf timeout 60 /usr/lib/apt/apt-helper -c "$apt_dir/apt.conf" -q \
-        -o Acquire::Retries=0 download-file "$1" "$apt_dir/lists/partial/download" 2>&1 </dev/null 8>&-)
-    apt_query_status=$?
-    read_apt_errors "$(printf '%s\n' "$apt_output" | grep -e '^E:')"
-    return "$apt_query_status"
-}
-
-# update_apt_lists: downloads the lists, and fails if any is missing. APT would take packages from the other
-# repositories instead, such as Debian's Ceph in place of Proxmox's.
-update_apt_lists() {
-    announce_progress {{ m("packages.reading") }}
-    if is_dns_silent; then
-        # With its usual retries, APT would wait two minutes for each repository that has a host name.
-        export RES_OPTIONS='timeout:1 attempts:1'
-        query_apt -o Acquire::Retries=0 update
-        update_status=$?
-        unset RES_OPTIONS
-        [ "$update_status" = 0 ] || return 1
-    else
-        query_apt update || return 1
-    fi
-    # Before Debian 11, apt-get exits with 0 if a server is unreachable.
-    ! printf '%s\n' "$apt_output" 2>/dev/null | grep -q -e '^E:' -e '^W: Failed to fetch'
-}
-
 # read_medium_lists: replaces the temporary sources with $medium_dir, and reads its lists. If that fails, $actual has
 # the errors.
 read_medium_lists() {
@@ -121,10 +127,10 @@ read_medium_lists() {
     printf '%s\n' "Dir::Etc::SourceList \"$apt_dir/medium.list\";" 'Dir::Etc::SourceParts "/dev/null";' \
         >>"$apt_dir/apt.conf" || return 1
     # A node may accept unsigned repositories of its own.
-    query_apt -o Acquire::AllowInsecureRepositories=false update
+    query_apt -o Acquire::AllowInsecureRepositories=false -o Acquire::Languages=none update
 }
 
-# restore_apt_sources: undoes that.
+# restore_apt_sources: undoes that, and any other limit on the source files.
 restore_apt_sources() {
-    write_apt_options || cannot_write /dev/shm
+    if ! copy_apt_sources || ! write_apt_options; then cannot_write /dev/shm; fi
 }

@@ -10,6 +10,12 @@ remember_apt_file() {
     future_apt_files=${future_apt_files:-}$line_break$1'|'$(shift && "$@" | base64 -w 0)
 }
 
+# remember_apt_authorities STEP <<END: makes APT trust these CA certificates, if the run includes the step that
+# installs them.
+remember_apt_authorities() {
+    if [ "$phase" = need ] && comes_to "$1"; then future_authorities=${future_authorities:-}$line_break$(cat); fi
+}
+
 # remember_restored_apt_files: makes APT's simulation see the originals of the files that are no longer described.
 # undo_paths has just listed them in $gone_paths. An empty file stands for a removed one.
 remember_restored_apt_files() {

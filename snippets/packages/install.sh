@@ -89,26 +89,16 @@ need_idle_package_manager() {
     return 1
 }
 
-# is_apt_unlocked: returns whether no process holds a lock of APT or dpkg, and otherwise sets $apt_lock_holder. It does
-# not take the locks, which would make that process fail.
+# is_apt_unlocked: returns whether no process holds a lock of APT or dpkg, and otherwise sets $apt_lock_holder.
 is_apt_unlocked() {
-    # shellcheck disable=SC2016 # Perl text
-    apt_lock_holder=$(perl -MFcntl -e '
-        for my $path (@ARGV) {
-            open(my $file, "<", $path) or next;
-            my $lock = pack("s s x4 q q i x4", F_WRLCK, 0, 0, 0, 0);
-            fcntl($file, F_GETLK, $lock) or next;
-            my ($type, $process) = unpack("s x22 i", $lock);
-            print($process), last if $type != F_UNLCK;
-        }' /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/cache/apt/archives/lock)
+    apt_lock_holder=$(find_lock_holder /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/cache/apt/archives/lock)
     [ -z "$apt_lock_holder" ]
 }
 
 # has_unfinished_dpkg_run: returns whether dpkg has unfinished packages, which it puts into $actual, or a journal
 # (CheckUpdates in APT's debsystem.cc). APT would configure these packages along with ours.
 has_unfinished_dpkg_run() {
-    # shellcheck disable=SC2016 # a format of dpkg-query
-    actual=$(dpkg-query -W -f '${db:Status-Abbrev} ${Package}\n' 2>/dev/null | awk '$1 ~ /^.[HUFWt]|R/ { print $2 }')
+    actual=$(list_dpkg_packages '^.[HUFWt]|R')
     [ -n "$actual$(find /var/lib/dpkg/updates -name '[0-9]*')" ]
 }
 

@@ -1,7 +1,5 @@
 step_install() {
-{% if proxy is defined %}
-    described_proxy={{ proxy | string }}
-{% endif %}
+{% include 'packages/access.fragment.sh' %}
     # Runs "apt-get install" to install the first packages and to remove the second ones. Only the node can find the
     # files and services that this changes. A package's own scripts may restart its service.
 {% if sources %}

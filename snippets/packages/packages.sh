@@ -16,7 +16,8 @@ want_source() {
     source_text=$(cat && printf x)
     insert_proxmox_domain || return 0
     source_uri=$(get_source_field 4) source_suites=$(get_source_field 5) source_components=$(get_source_field 6)
-    source_release=${source_suites%%[ /-]*}
+    source_release=${source_suites%%[ /-]*} is_source_written=''
+    if adopt_written_source; then is_source_written=yes; fi
     want_no_competing_sources
 
     # A file in the other format, from an earlier description or release, would duplicate the repository.
@@ -28,16 +29,29 @@ want_source() {
 
     if [ -n "$has_equivalent_source" ]; then
         want_no_sources "$source_own"
+        source_text=$(print_source_without "$source_release-updates")
+        source_suites=$(list_present_suites)
     else
-        want_sources "$source_own" "$source_text"
-        if is_testing_changes && is_word "$source_own" "${changing_sources:-}"; then
-            need_source "$source_uri" "$source_suites"
-        fi
+        want_own_source
     fi
     expect_repository "$source_release" "$source_own" "${source_text%x}"
     if [ "$phase" = want ] && is_word "$repository_kind" 'system security'; then
         report_dropped_sources "$source_suites $source_components $source_further"
     fi
+}
+
+# want_own_source: ensures that our file has the repository of want_source, in a form that APT can read.
+want_own_source() {
+    if is_testing_changes; then
+        if [ -n "$is_source_written" ]; then retry_unread_source; else need_new_source; fi
+    fi
+    omit_absent_parts
+    want_sources "$source_own" "$source_text"
+}
+
+# list_present_suites: prints the suites that the node's entries have at the address of want_source, on one line.
+list_present_suites() {
+    printf '%s\n' "$source_records" | awk -F '\t' -v uri="$source_uri" '$5 == uri { printf "%s ", $6 }'
 }
 
 # insert_proxmox_domain: replaces the placeholders for Proxmox's servers in $source_text. Fails if they are unknown.
@@ -59,7 +73,9 @@ insert_proxmox_domain() {
 # want_no_competing_sources: disables the entries that compete with the repository of want_source, and lists them in
 # $source_disabled. Sets $has_equivalent_source if one of the node's own files already has that repository.
 want_no_competing_sources() {
-    source_records=$(list_planned_sources "$source_release")
+    debian_mirror=''
+    if [ "$repository_kind" = system ]; then debian_mirror=$source_uri; fi
+    source_records=$(list_planned_sources "$source_release" "$debian_mirror")
     source_disabled='' has_equivalent_source='' blocked_uri_start=/ # no URI starts with a slash
     # Without a subscription, any enterprise repository makes every apt-get update fail.
     if [ "$repository_kind" = proxmox ] && ! has_subscription; then blocked_uri_start=https://enterprise.; fi
@@ -69,7 +85,11 @@ want_no_competing_sources() {
         *) ;;
     esac
 
-    set -- "$repository_kind" "$source_uri" "$source_suites" "$source_components" "$blocked_uri_start"
+    # The node's own entries need no updates, unless they would replace our file and it has them.
+    required_suites=${source_suites%" $source_release-updates"}
+    if [ -n "$is_source_written" ]; then required_suites=$(get_source_field 5); fi
+
+    set -- "$repository_kind" "$source_uri" "$required_suites" "$source_components" "$blocked_uri_start"
     for source_file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         # Each of pvegen's own files is for one kind only.
         case $source_file in */pvegen-*) continue ;; *) ;; esac
@@ -117,6 +137,11 @@ want_sources() {
     want_content "$1" "$2" '' "${3:-}"
 }
 
+# has_source_content PATH TEXT: returns whether the source file has this text, in any layout.
+has_source_content() {
+    has_content "$1" "$2" '' || is_equivalent_source_file "$1" "$2"
+}
+
 # need_accepted_sources: requires that APT accepts all its sources after the changes. This needs no network.
 need_accepted_sources() {
     if ! is_testing_changes || [ -z "${changing_sources:-}" ]; then return 0; fi
@@ -133,49 +158,9 @@ get_source_field() {
     printf '%s\n' "${source_text%x}" | read_apt_sources "$source_own" | cut -f "$1" | uniq | paste -s -d ' ' -
 }
 
-{!# If a subscription is described, $subscription_requester names a function that succeeds if it has requested the
-    key. #!}
-# need_source URI SUITES: requires that the repository has packages for this system.
-need_source() {
-    source_index=dists/${2%% *}/InRelease
-    if [ "$packages_by" != dpkg ]; then source_index=${2%% *}/base/release; fi
-    case $1 in
-        https://enterprise.*)
-            if "${subscription_requester:-false}" "$1"; then return 0; fi
-            need {{ check("packages.key", uri=v("$1")) }} {{ m("packages.key_do") }} has_subscription
-            ;;
-        *)
-            source_command="curl -I $1/$source_index"
-            source_place=${1#file:}
-            if [ "$source_place" != "$1" ]; then source_command="ls ${source_place#//}"; fi
-            need_apt_download {{ check("packages.answers", uri=v("$1")) }} {{ m("packages.answers_do", command=v("$source_command")) }} \
-                is_uri_available "$1/$source_index"
-            ;;
-    esac
-}
-
 # has_subscription: returns whether the node has an active Proxmox VE subscription.
 has_subscription() {
     pvesubscription get 2>/dev/null | grep -q -i '^status: *active'
-}
-
-# is_uri_available URI: returns whether APT can download this index of $source_own, with the proxies and passwords that
-# it has after this run. ALT's APT cannot download a single file, so it reads the whole repository.
-is_uri_available() {
-    if [ "${1%%:*}" = file ]; then
-        actual="$1  File not found" # as APT reports it
-        [ -s "${1#file:}" ]
-        return
-    fi
-    open_apt_lists
-    if [ "$packages_by" = dpkg ]; then
-        download_with_apt "$1"
-    else
-        limit_apt_sources "$(basename "$source_own" .list)" && update_apt_lists
-    fi
-    set -- "$?"
-    close_apt_lists
-    return "$1"
 }
 
 # process_source_entries test|list|print PATH KIND URI SUITES COMPONENTS BLOCKED: "test" returns whether the file's

@@ -1,7 +1,5 @@
 step_packages() {
-{% if proxy is defined %}
-    described_proxy={{ proxy | string }}
-{% endif %}
+{% include 'packages/access.fragment.sh' %}
     # Writes the repository of each kind of package to its file, and disables the other entries of that kind.
     # Only the node can find those entries, in /etc/apt/sources.list and /etc/apt/sources.list.d.
     # If one of them is equivalent, it stays, and the file below is deleted instead. A file of the same name with the

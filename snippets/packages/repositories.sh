@@ -24,17 +24,18 @@ want_repository_file() {
 # which a source file shares with its key, is added to $untested_repositories.
 want_further_sources() {
     repository_name=${1##*/}
-    has_content "$1" "${2%x}" '' || is_equivalent_source_file "$1" "${2%x}" ||
-        untested_repositories="${untested_repositories:-} ${repository_name%.*}"
+    has_source_content "$1" "${2%x}" || untested_repositories="${untested_repositories:-} ${repository_name%.*}"
     case $1 in
         *.asc) remember_apt_file "$1" printf %s "${2%x}" && want_content "$1" "$2" 644 ;;
         *) want_sources "$1" "$2" ;;
     esac
 }
 
-# want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE: ensures that the repositories of the base system
-# offer these components, and the backports unless that suite is empty.
+# want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE [MIRROR]: ensures that the repositories of the
+# base system offer these components, and the backports unless that suite is empty. MIRROR is the described one.
 want_components() {
+    base_mirrors=$(list_base_sources | classify_apt_sources "$1" "${5:-}" |
+        awk -F '\t' '$8 == "system" { printf "%s ", $5 }')
     if ! lacking_components=$(list_base_sources | find_lacking_components "$@"); then
         if [ "$phase" = need ]; then need_failed {{ fault("packages.no_system") }} {{ m("packages.no_system_do") }}; fi
         return 0
@@ -56,8 +57,9 @@ want_components() {
 }
 
 # find_lacking_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE <ENTRIES: see components.awk above.
+# $base_mirrors has the URIs of the base system, because the entries that APT lists do not name their files.
 find_lacking_components() {
-    classify_apt_sources "$1" |
+    classify_apt_sources "$1" "$base_mirrors" |
         awk -v Release="$1" -v Security="$2" -v Components="$3" -v Backports="$4" "$awk_lacking_components"
 }
 
@@ -111,7 +113,8 @@ can_read_new_repositories() {
 # can_download_new_lists: returns whether APT can read the changing repositories at their own addresses.
 can_download_new_lists() {
     if [ -n "${medium_dir:-}" ]; then restore_apt_sources; fi
-    limit_apt_sources "$untested_repositories" && update_apt_lists || return 1
+    announce_progress {{ m("packages.reading") }}
+    limit_apt_sources "$untested_repositories" && update_apt_lists "$apt_idle_seconds" || return 1
     # A component that the repository lacks is only a warning (pkgAcqMetaClearSig::QueueIndexes).
     ! printf '%s\n' "$apt_output" 2>/dev/null | grep -q -e '^W: Skipping acquire .* component'
 }

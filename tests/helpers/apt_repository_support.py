@@ -4,8 +4,12 @@ from __future__ import annotations
 
 import subprocess
 import tempfile
+from pathlib import Path
+
+from sandbox import Sandbox
 
 from helpers import workstation
+from helpers.medium_support import DEBIAN_KEYRING, PROXMOX_KEYRING, create_key, publish
 from pvegen import targets
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description_text
@@ -22,6 +26,16 @@ def sign_release(release: str) -> tuple[bytes, bytes]:
             return signed, subprocess.run([*gpg, "--export"], capture_output=True, check=True).stdout
         finally:
             subprocess.run(["gpgconf", "--homedir", home, "--kill", "gpg-agent"], check=True)
+
+
+def put_empty_repository(box: Sandbox, folder: str, suite: str = "trixie") -> None:
+    """Gives a node a suite without packages. Its key replaces the node's keys of Debian and Proxmox."""
+    with tempfile.TemporaryDirectory() as top:
+        publish(Path(top), suite, "main", "debian", [])
+        for path, content in workstation.read_tree(Path(top)).items():
+            box.put(f"{folder}/{path}", content)
+    for keyring in (DEBIAN_KEYRING, PROXMOX_KEYRING):
+        box.put(f"/{keyring}", create_key("debian")[0])
 
 
 def build_script(text: str, key: bytes = b"") -> str:

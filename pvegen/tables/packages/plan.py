@@ -13,6 +13,7 @@ from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.openpgp import armor_public_keys
 from pvegen.script import Step
+from pvegen.tables.packages.authorities import list_described_authorities
 from pvegen.tables.packages.model import Repository
 from pvegen.targets import Target
 
@@ -48,7 +49,10 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
         further = [*components, backports] if backports else list(components)
         steps.append(Step(name="packages", snippet="packages", values={"sources": sources, "further": further}))
     if components or backports or repositories:
-        steps.append(_plan_further_repositories(target, components, backports, repositories))
+        step = _plan_further_repositories(target, components, backports, repositories)
+        if cluster_table.system and (components or backports):
+            step.values["mirror"] = cluster_table.system
+        steps.append(step)
     if install or remove:
         described = _list_described_sources(view, target, node) if install else []
         steps.append(
@@ -57,6 +61,8 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
     if not steps:
         return []
 
+    if authorities := list_described_authorities(view, target, node):
+        steps[0].values["authorities"] = authorities
     if proxy := view.description.datacenter.http_proxy:
         return [step._replace(values={**step.values, "proxy": proxy}) for step in steps]
     return steps

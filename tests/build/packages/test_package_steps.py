@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 from helpers import workstation
+from helpers.account_support import format_table
 from helpers.diff_support import compare_views
 
 from pvegen import targets
@@ -96,3 +97,32 @@ def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, ris
     views = [workstation.load_view_from_text(f"{head}[packages]\n{lines}\n", tmp_path) for lines in (old, new)]
     (change,) = compare_views(*views).changes
     assert [effect.risk for effect in change.effects] == [risk]
+
+
+PEM = "-----BEGIN CERTIFICATE-----\nMAcwADAAAwEA\n-----END CERTIFICATE-----\n"
+CA_FILE = {"path": "/usr/local/share/ca-certificates/company.crt", "content": f"Company\n{PEM}"}
+UPDATE = {"run": ["update-ca-certificates"]}
+
+
+@pytest.mark.parametrize(
+    ("files", "is_trusted"),
+    [
+        ([CA_FILE | UPDATE], True),
+        ([CA_FILE, {"path": "/etc/other", "content": "", "run": ["/usr/sbin/update-ca-certificates", "-f"]}], True),
+        ([CA_FILE], False),
+        ([CA_FILE | UPDATE | {"path": "/usr/local/share/ca-certificates/company.pem"}], False),
+        ([CA_FILE | UPDATE | {"path": "/etc/ssl/company.crt"}], False),
+        ([CA_FILE | UPDATE | {"nodes": ["pve2"]}], False),
+    ],
+)
+def test_apt_gets_only_the_cas_that_the_node_will_trust(files: list[dict[str, Any]], is_trusted: bool) -> None:
+    tables = "".join(format_table("[[file]]", **file) for file in files)
+    steps, _ = plan_steps("pve-9", f'[packages]\nsystem = "https://example.org/debian"\ninstall = ["aa"]\n{tables}')
+    assert steps["packages"].get("authorities") == ([{"step": "files", "pem": PEM}] if is_trusted else None)
+    assert "authorities" not in steps["install"]
+
+
+def test_apt_gets_the_ca_of_an_acme_account() -> None:
+    keys = {"name": "default", "contact": ["a@example.org"], "directory": "https://ca.example.org/directory", "ca": PEM}
+    steps, _ = plan_steps("pve-9", '[packages]\ninstall = ["aa"]\n' + format_table("[[acme.account]]", **keys))
+    assert steps["install"]["authorities"] == [{"step": "acme-ca", "pem": PEM}]

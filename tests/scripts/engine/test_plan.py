@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 
 import pytest
+from helpers.apt_repository_support import put_empty_repository
 from sandbox import Sandbox
 
 from scripts import support
@@ -182,12 +183,13 @@ def test_the_hosts_file_is_planned_for_the_new_address(make: Make) -> None:
 
 
 @pytest.mark.weekly
+@pytest.mark.needs("gpg")
 def test_a_file_that_changes_twice_is_planned_in_order(make: Make) -> None:
     sources = "deb http://10.0.0.9/debian trixie main\ndeb http://10.0.0.9/debian-security trixie-security main\n"
     tables = '[packages]\nsystem = "file:///media/main"\nsecurity = "file:///media/security"\n'
     box = make(ONE + tables, files={"/etc/apt/sources.list": sources})
-    box.put("/media/main/dists/trixie/InRelease", "Suite: trixie\n")
-    box.put("/media/security/dists/trixie-security/InRelease", "Suite: trixie-security\n")
+    put_empty_repository(box, "/media/main")
+    put_empty_repository(box, "/media/security", "trixie-security")
     changes = parse_changes(make_plan(box, "--only", "packages"))
     first, second = (change.lines for change in changes if change.name == "/etc/apt/sources.list")
     assert first[2].removeprefix("after ") == second[1].removeprefix("before ")

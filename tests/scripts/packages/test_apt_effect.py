@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from helpers.apt_repository_support import build_script
+from helpers.apt_repository_support import build_script, put_empty_repository
 from lab import packages
 
 from pvegen.node_output.receipts import tasks
@@ -21,7 +21,7 @@ pytestmark = [pytest.mark.sandbox, pytest.mark.needs("gpg")]
 MEDIUM = 'proxmox = "file:///media/pve"\n'
 OTHER = "/etc/apt/sources.list.d/other.list"
 PASSWORDS = "/etc/apt/auth.conf.d/mirror.conf"
-# It has every file of /pve, for the user "a" with the password "b". Nothing listens at the mirror's own address.
+# It has the files of /media, for the user "a" with the password "b". Nothing listens at the mirror's own address.
 PROXY = r"""
 use IO::Socket::INET;
 my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1:3128", Listen => 5, ReuseAddr => 1) or die;
@@ -29,8 +29,10 @@ if (my $child = fork) { print $child; exit }
 close STDOUT; close STDERR;
 while (my $client = $server->accept) {
     my $request = do { local $/ = "\r\n\r\n"; <$client> };
-    my $status = $request !~ /^Authorization: Basic YTpi\r/m ? 401 : $request =~ m{^GET \S+/pve/} ? 200 : 404;
-    print $client "HTTP/1.1 $status Status\r\nContent-Length: 2\r\nConnection: close\r\n\r\nx\n";
+    my ($path) = $request =~ m{^GET http://[^/]+(\S+)};
+    my $status = $request !~ /^Authorization: Basic YTpi\r/m ? 401 : -f "/media$path" ? 200 : 404;
+    my $body = $status == 200 ? `cat /media$path` : "";
+    print $client "HTTP/1.1 $status Status\r\nContent-Length: ", length $body, "\r\nConnection: close\r\n\r\n$body";
 }
 """
 
@@ -38,7 +40,7 @@ while (my $client = $server->accept) {
 @pytest.fixture
 def fresh(node: Node) -> Iterator[Node]:  # noqa: F811
     """Yields the shared node with a medium for Proxmox VE, and restores its APT configuration afterwards."""
-    node.box.put("/media/pve/dists/trixie/InRelease", "Suite: trixie\n")
+    put_empty_repository(node.box, "/media/pve")
     node.box.run("cp -a /etc/apt /root/apt").check()
     yield node
     node.box.run("rm -rf /etc/apt /var/lib/pvegen && mv /root/apt /etc/apt").check()

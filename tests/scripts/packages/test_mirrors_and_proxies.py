@@ -94,6 +94,14 @@ def test_the_first_plan_installs_from_a_mirror_through_the_described_proxy(box: 
     assert box.read(PVE_PROXY_FILE) == OUTDATED_PROXY
 
 
+def test_a_proxy_in_the_environment_is_named_without_its_password(box: Sandbox) -> None:
+    box.remove(PVE_PROXY_FILE)
+    box.put(support.PLACE, support.build(describe(""))["pve1"])
+    refusal = box.run(f"http_proxy={PROXY.replace('//', '//me:hunter2@')} sh {support.PLACE} check --only install")
+    assert refusal.status == 78 and "hunter2" not in refusal.stdout + refusal.stderr
+    assert has_script_message(refusal.stdout, "packages.environment_proxy_do", names="http_proxy")
+
+
 @pytest.mark.weekly
 def test_a_dead_proxy_is_named_unless_apt_gets_its_own(box: Sandbox) -> None:
     refusal = check(box, describe(DEAD_PROXY)).expect(78)
@@ -120,9 +128,10 @@ def test_the_proxy_of_the_web_interface_is_used_and_named_without_its_password(b
 
 @pytest.mark.weekly
 def test_a_slow_clock_and_an_expired_snapshot_get_their_own_advice(box: Sandbox) -> None:
+    check(box, describe())
+    support.apply(box, "--only", "packages").expect(0)
     sign_suite(box, "trixie", "Date: Fri, 01 Jan 2100 00:00:00 UTC\n")
     assert has_script_message(check(box, describe()).expect(78).stdout, "packages.future_do")
-    support.apply(box, "--only", "packages").expect(0)
     assert "timedatectl set-time" in refresh_by_update_script(box)
 
     sign_suite(box, "trixie", "Valid-Until: Wed, 08 Jan 2025 00:00:00 UTC\n")

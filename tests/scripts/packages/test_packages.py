@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
+from helpers.apt_repository_support import put_empty_repository
 from sandbox import Sandbox
 
 from scripts import support
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.core]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core, pytest.mark.needs("gpg")]
 
 TEXT = support.PLAIN + '[packages]\nproxmox = "file:///media/pve"\n'
 PVEGEN_SOURCES = "/etc/apt/sources.list.d/pvegen-proxmox.sources"
@@ -41,7 +42,7 @@ def test_a_medium_replaces_the_enterprise_repository(node: Sandbox) -> None:
         "file:///media/pve is unreachable or has no packages" in one for one in refused.failures
     ) and not node.exists(PVEGEN_SOURCES)
     assert "See: ls /media/pve\n" in refused.stdout
-    node.put("/media/pve/dists/trixie/InRelease", "Suite: trixie\n")
+    put_empty_repository(node, "/media/pve")
     changed = apply(node).expect(0)
     # The files that APT reads are shown only on failure.
     assert "Packages.xz" not in changed.stdout
@@ -62,7 +63,7 @@ def test_a_medium_replaces_the_enterprise_repository(node: Sandbox) -> None:
 
 
 def test_repositories_are_left_unchanged_if_apt_cannot_read_its_sources(node: Sandbox) -> None:
-    node.put("/media/pve/dists/trixie/InRelease", "Suite: trixie\n")
+    put_empty_repository(node, "/media/pve")
     node.put("/etc/apt/sources.list.d/other.sources", "Suites: trixie\n\nEnabled: no\n")
     refused = apply(node).expect(78)
     assert "APT cannot read its sources" in refused.stdout and "Malformed" in refused.stdout

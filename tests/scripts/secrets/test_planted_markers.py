@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from helpers.apt_repository_support import put_empty_repository
 from helpers.planted_markers import build_planted_files, find_planted
 from sandbox import Sandbox
 
@@ -14,7 +15,7 @@ from scripts import support
 from scripts.import_cluster_support import PROBE
 from scripts.scheduled_check_support import WATCH, fetch_mails, run_scheduled_check
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.needs("gpg")]
 
 SYSTEM_FILES = {
     "/etc/apt/sources.list": "deb https://me:PLANTEDapt/x@mirror.example.org/debian trixie main\n"
@@ -22,7 +23,6 @@ SYSTEM_FILES = {
     "/etc/apt/sources.list.d/pvegen-system.sources": "Types: deb\nURIs: https://me:PLANTEDuris/x@mirror.example.org\n",
     "/etc/apt/auth.conf.d/mirror.conf": "machine mirror.example.org login me password PLANTEDauth\n",
     "/etc/network/interfaces.d/wireless": "iface wlan0 inet manual\n\twpa-psk PLANTEDpsk\n\tup vpn PLANTEDhook\n",
-    "/srv/mirror/dists/trixie/InRelease": "x\n",
 }
 # The planted objects that hold credentials. Each differs in a credential, or in another option that causes an update.
 DESCRIPTION = f"""
@@ -89,6 +89,7 @@ def test_only_harmless_values_leave_a_node() -> None:
         box.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n")
         box.run("systemctl start pve-cluster").check()
         box.put(support.PLACE, support.build(DESCRIPTION)["pve1"])
+        put_empty_repository(box, "/srv/mirror")
         plant_markers(box)
         texts = {"facts": box.run(PROBE).check().stdout}
         facts = parse_facts("pve1", texts["facts"].encode())

@@ -7,9 +7,10 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from helpers.medium_support import DEBIAN_KEYRING, create_key, format_control, publish, write_file
+from helpers.apt_shell_support import AptShellRunner
+from helpers.medium_support import DEBIAN_KEYRING, create_key, publish, write_file
 from helpers.messages import has_script_message
-from helpers.shell_runner import ShellResult, ShellRunner
+from helpers.shell_runner import ShellResult
 
 from pvegen.openpgp import armor_public_keys
 
@@ -22,26 +23,15 @@ START = """
 medium_dir=/mnt/usb
 installed() { echo installed pve-manager 9; }
 need_idle_package_manager() { :; }
-is_dns_silent() { false; }
 """
 
 
-class Node(ShellRunner):
+class Node(AptShellRunner):
     """The medium has version 2 of `tool`. The node's mirror is unreachable until `start_mirror`."""
 
     def __init__(self, folder: Path) -> None:
         super().__init__(folder)
-        self.write("/etc/os-release", "VERSION_CODENAME=trixie\n")
-        self.write("/var/lib/dpkg/status", format_control("pve-manager 9; Status: install ok installed"))
         self.write("/etc/apt/sources.list", f"deb [signed-by=/{DEBIAN_KEYRING}] copy:/srv/mirror trixie main\n")
-        for path in ("/dev/shm", "/var/cache/apt/archives/partial", "/etc/apt/apt.conf.d", "/etc/apt/preferences.d"):
-            self.get_path(path).mkdir(parents=True)
-        write_file(self.get_path(DEBIAN_KEYRING), create_key("debian")[0])
-        settings = f"-o Dir={self.root} -o Dir::State::status=/var/lib/dpkg/status -o APT::Architecture=amd64"
-        start = "export PATH=/usr/bin:/bin; for file in /dev/shm/*/first.conf; do export APT_CONFIG=$file; done"
-        self.mock("apt-get", f'{start}\nexec apt-get {settings} -o APT::Sandbox::User=root "$@"')
-        for program in ("apt-config", "dpkg-query", "setsid", "uname"):
-            self.mock(program)
         self.write("/mnt/usb/trixie/pvegen-medium")
         self.fill_medium("tool 2")
 
@@ -154,7 +144,10 @@ def test_the_advice_names_a_private_mount_point_or_a_slow_clock(node: Node) -> N
 
 
 def test_a_described_medium_that_is_not_mounted_names_the_command_for_one_node(node: Node) -> None:
-    source = node.run("phase=need packages_by=dpkg\nneed_source file:///absent trixie; show")
+    source = node.run(
+        "phase=need packages_by=dpkg\n"
+        "want_source ceph /etc/apt/sources.list.d/pvegen-ceph.list <<END\ndeb file:///absent trixie main\nEND\nshow"
+    )
     node.write("/etc/apt/sources.list", f"deb {ENTRY}\n")
     for refused in (source, node.install("medium_dir=''")):
         assert has_script_message(refused.output, "packages.one_medium_do", node="pve1")

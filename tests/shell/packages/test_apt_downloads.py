@@ -6,7 +6,9 @@ from pathlib import Path
 
 import pytest
 from helpers.library_support import run_library, write_files
+from helpers.messages import has_script_message
 from helpers.runtime_support import read_chapters, run_runtime
+from helpers.shell_runner import ShellRunner
 
 pytestmark = pytest.mark.not_quick
 
@@ -38,7 +40,9 @@ def test_the_described_proxy_is_passed_unless_apt_has_its_own(
 def test_apply_reads_the_lists_when_no_repository_is_left_to_skip() -> None:
     commands = """disable_undescribed_sources() { :; }
 update_apt_lists() { echo updated; }
-skipped_sources=debian.sources
+announce_progress() { :; }
+skipped_sources=debian.sources apt_idle_seconds=1
+is_refused_for_download() { false; }
 read_package_lists file:/mirror && echo "skipped: $skipped_sources"
 """
     assert run_runtime(read_chapters("install") + commands) == "updated\nskipped: \n"
@@ -75,3 +79,20 @@ def test_an_undescribed_proxy_is_located_without_its_password(
     write_files(tmp_path, files)
     lines = run_library(f"locate_undescribed_apt_proxy '{described}' {tmp_path}/apt", pve=tmp_path)
     assert "".join(lines).removeprefix(f"{tmp_path}/") == expected
+
+
+@pytest.mark.parametrize(
+    ("errors", "state", "is_named"),
+    [
+        ("E: Failed to fetch http://mirror/debian", "", True),
+        ("E: Failed to fetch http://mirror/debian", "PVEGEN_PROXY_VARIABLES=", False),
+        ("E: Failed to fetch http://mirror/debian", "proxy_option=set described_proxy=http://proxy", False),
+        ("E: Failed to fetch file:/media/debian", "", False),
+    ],
+)
+def test_a_proxy_of_the_environment_is_named_only_if_it_may_help(
+    tmp_path: Path, errors: str, state: str, is_named: bool
+) -> None:
+    commands = f"PVEGEN_PROXY_VARIABLES=' https_proxy'\n{state}\nprint_apt_advice '{errors}' general"
+    advice = ShellRunner(tmp_path).run(commands).stdout
+    assert has_script_message(advice, "packages.environment_proxy_do", names="https_proxy") == is_named

@@ -438,8 +438,9 @@ step_repositories() {
         /etc/apt/sources.list.d/pvegen-components.sources
     # Adds the missing components and backports of the base system, in /etc/apt/sources.list.d/pvegen-components.list
     # or /etc/apt/sources.list.d/pvegen-components.sources. The arguments are the suite, the security suite, the
-    # components and the backports suite; '' means none.
-    want_components p8 '' 'extra' ''
+    # components and the backports suite; '' means none. The last one is the described mirror.
+    want_components p8 '' 'extra' '' \
+        http://10.20.0.9/mirror
     need_usable_repositories # requires that APT accepts all sources after the changes, and can read the new ones
 }
 

@@ -330,8 +330,9 @@ step_repositories() {
         /etc/apt/sources.list.d/pvegen-components.sources
     # Adds the missing components and backports of the base system, in /etc/apt/sources.list.d/pvegen-components.list
     # or /etc/apt/sources.list.d/pvegen-components.sources. The arguments are the suite, the security suite, the
-    # components and the backports suite; '' means none.
-    want_components trixie 'trixie-security' 'extra' ''
+    # components and the backports suite; '' means none. The last one is the described mirror.
+    want_components trixie 'trixie-security' 'extra' '' \
+        http://10.20.0.9/mirror
     need_usable_repositories # requires that APT accepts all sources after the changes, and can read the new ones
 }
 
@@ -527,6 +528,7 @@ step_health() {
     # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
     # described pools, and the mount points of pools that only other nodes have; '' means none.
     expect_healthy_disks '' ''
+    expect_finished_packages # tests that no package installation was interrupted
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     expect_time_source chrony client # reports a clock that has no source, or is far off
