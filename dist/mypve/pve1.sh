@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cc7974d2744812a330643cc90ac993e4c00b8f67228dd36e20632ef0cf4a3352'
+digest='7d6efe6c2996cc003f011a12800683435b183fcea815f3bf9c247cb0f088d821'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3922,7 +3922,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet 8713cd6d82ec98910162c69ac25d278f4ecb0baaa211a7bc7688e2c8e7efc0c4
+# RUNTIME 0.14.0 etcnet d5480a498731be1ea777cb5ad0720ad210bef7876d0d0a708ef05dfa2eb37067
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14062,14 +14062,28 @@ read_pve_version() {
 # need_packages NAME...: requires that these packages are installed, or that this run installs them.
 need_packages() {
     query_packages "$@"
-    missing=''
+    missing='' unfinished=''
     for package in "$@"; do
         if will_provide package "$package"; then continue; fi
-        if will_provide removal "$package" || ! read_package "$package"; then missing="$missing$package "; fi
+        if will_provide removal "$package"; then
+            missing="$missing$package "
+        elif ! read_package "$package"; then
+            if [ -n "$package_version" ]; then unfinished="$unfinished$package "; else missing="$missing$package "; fi
+        fi
     done
+    if [ -n "$unfinished" ]; then report_unfinished_packages "${unfinished% }"; fi
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
         "packages are installed: $*" "Add them to [packages] install in the description, or run: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages]." \
         test -z "$missing"
+}
+
+# report_unfinished_packages "NAME...": fails a requirement for these packages. verify accepts a running installation.
+report_unfinished_packages() {
+    if ! is_dpkg_locked; then
+        need_failed --fault 'packages.interrupted' 'an earlier package installation is unfinished' 'If it was an update, finish it with: sh update.sh packages. Otherwise run: dpkg --configure -a; apt-get --fix-broken install' '' "$1"
+    elif [ "$call" != verify ]; then
+        need_failed --fault 'packages.locked' 'another process holds APT'\''s lock' 'Wait until that process has finished, then repeat this command. Do not remove the lock file.' '' "$1"
+    fi
 }
 
 # will_have_program PROGRAM PACKAGE...: returns whether the program is available after this run's package changes. Each
@@ -15725,6 +15739,26 @@ parse_corosync_conf() {
     done
     # A script may not need these, and ShellCheck would report them as unused.
     : "$corosync_cluster" "$corosync_qdevice"
+}
+
+# find_lock_holder PATH...: prints the ID of a process that has locked one of these files. It does not take the locks,
+# which would make that process fail.
+find_lock_holder() {
+    # shellcheck disable=SC2016 # Perl text
+    perl -MFcntl -e '
+        for my $path (@ARGV) {
+            open(my $file, "<", $path) or next;
+            my $lock = pack("s s x4 q q i x4", F_WRLCK, 0, 0, 0, 0);
+            fcntl($file, F_GETLK, $lock) or next;
+            my ($type, $process) = unpack("s x22 i", $lock);
+            print($process), last if $type != F_UNLCK;
+        }' "$@"
+}
+
+# is_dpkg_locked: returns whether packages are being installed. Between its calls of dpkg, APT holds only the lock of
+# the frontend (debSystem::UnLockInner).
+is_dpkg_locked() {
+    [ -n "$(find_lock_holder /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock)" ]
 }
 
 # read_sshd_settings <OUTPUT: prints the settings in both outputs of "sshd -T -ddd", whose log lines end with a carriage

@@ -4530,15 +4530,16 @@ disable_apt_sources() {
         NR == last { print "Enabled: no" }' "${3:--}"
 }
 
-# classify_apt_sources RELEASE <ENTRIES: finds what each repository is, from its suite and address. The input is the
-# records of read_apt_sources for all source files, each preceded by its path. The output has such a record for each URI
-# and suite, without a final slash in the URI, and with three more fields. They are empty where they are unknown:
+# classify_apt_sources RELEASE ["MIRROR..."] <ENTRIES: finds what each repository is, from its suite and address. A
+# MIRROR is known to be Debian's. The input is the records of read_apt_sources for all source files, each preceded by
+# its path. The output has such a record for each URI and suite, without a final slash in the URI, and with three more
+# fields. They are empty where they are unknown:
 #   kind      proxmox, ceph, system or security
 #   release   Debian's codename, or ALT's branch
 #   age       older, same or newer, compared with RELEASE
 classify_apt_sources() {
     # shellcheck disable=SC2016 # awk text
-    awk -F '\t' -v current="$1" '
+    awk -F '\t' -v current="$1" -v mirrors=" ${2:-} " '
         function get_release(uri, suite,    path) {
             path = uri "/" suite "/"
             if (match(path, /\/([pc][0-9][0-9.f]*\/+branch|[Ss]isyphus)\//)) suite = substr(path, RSTART + 1)
@@ -4576,10 +4577,15 @@ classify_apt_sources() {
             if (part == "-security" || part == "/updates") return "security"
             if (part != "-" && part !~ Additions) return ""
             if (uri in IsDebian || uri ~ /^[a-z+]+:\/\/([^\/]*[.])?debian[.][a-z]+\/debian$/) return "system"
-            # Vendors also use HOST/debian with a codename and "main". So this counts only on a node without updates.
-            if (HasUpdates || !(suite in Rank) || components !~ /^(main|contrib|non-free|-firmware| )+$/) return ""
+            # Vendors also use HOST/debian with a codename and "main". So this counts only on a node without a mirror.
+            if (HasMirror || !(suite in Rank) || components !~ /^(main|contrib|non-free|-firmware| )+$/) return ""
             sub(/^[a-z+]+:\/\/[^\/]*/, "", uri)
             return uri ~ /^\/(debian|debian\/packages|etc\/apt\/mirrors\/debian[.]list)$/ ? "system" : ""
+        }
+        # A mirror may have only one suite. proxmox-offline-mirror suggests the folder in the last pattern.
+        function is_known_mirror(path, uri) {
+            if (index(mirrors, " " uri " ") || path ~ /\/pvegen-system[.](list|sources)$/) return 1
+            return uri ~ /\/debian_[a-z]+_main\/[^\/]+$/
         }
         BEGIN {
             OFS = "\t"
@@ -4597,7 +4603,8 @@ classify_apt_sources() {
                 Entry[++Count] = $1 OFS $2 OFS $3 OFS $4 OFS uris[i] OFS suites[j] OFS $7
                 # Only Debian and its mirrors have these suites.
                 if (get_debian_part(suites[j], $7) ~ Additions) IsDebian[uris[i]] = 1
-                if (get_debian_part(suites[j], $7) == "-updates") HasUpdates = 1
+                if (get_debian_part(suites[j], $7) == "-updates") HasMirror = 1
+                if (is_known_mirror($1, uris[i])) IsDebian[uris[i]] = HasMirror = 1
             }
         }
         END {

@@ -60,7 +60,7 @@ def main() -> int:
             result = future.result()
             passed += not result.violations
             print(format_result(labels[future], result, shows_output=len(specs) == 1), flush=True)
-    print(f"{passed} of {len(specs)} sites keep the three rules.")
+    print(f"{passed} of {len(specs)} sites keep the four rules.")
     return int(passed != len(specs))
 
 

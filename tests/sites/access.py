@@ -6,6 +6,7 @@ import os
 import shlex
 import subprocess
 import sys
+from functools import lru_cache
 
 from sandbox import Result
 from sandbox.patience import LONGEST
@@ -17,12 +18,14 @@ from .site import Site
 
 TIMEOUT = 300
 CONSOLE_ANSWERS = {**ANSWERS, "Type yes:": "yes", "q: cancel": ""}
+# pam_env reads that file.
+_LOGIN = "stty rows 24 columns 9999; set -a; [ ! -f /etc/environment ] || . /etc/environment; set +a"
+_build_scripts = lru_cache(maxsize=1)(support.build)
 
 
-def deliver_description(site: Site) -> None:
-    """Sets up the workstation's folder, with the description and an ssh that knows no other hosts or keys."""
+def prepare_workstation(site: Site) -> None:
+    """Sets up the workstation's folder, with an ssh that knows no other hosts or keys."""
     folder = site.folder
-    (folder / "cluster.toml").write_text(format_description(site.spec))
     (folder / "key").touch(0o600)
     (folder / "key").write_text(get_root_key("workstation")[0])
     (folder / "config").write_text(
@@ -34,6 +37,7 @@ def deliver_description(site: Site) -> None:
 
 def run_on_workstation(site: Site, command: str) -> Result:
     """Runs a pvegen command on the site's switch. The workstation knows the nodes' current host keys."""
+    (site.folder / "cluster.toml").write_text(format_description(site.spec))
     with (site.folder / "known").open("w") as known:
         for name, node in site.running.items():
             key = node.read(f"{node.system.settings['ssh-dir']}/ssh_host_ed25519_key.pub")
@@ -60,6 +64,6 @@ def run_at_console(site: Site, name: str, command: str) -> Result:
     The terminal is so wide that each message is one line, as on the workstation.
     """
     node = site.nodes[name]
-    if site.spec.has("access.console") and not node.exists(f"/root/{name}.sh"):
-        node.put(f"/root/{name}.sh", support.build(format_description(site.spec))[name])
-    return node.run(f"stty rows 24 columns 9999\n{command}", cwd="/root", answers=CONSOLE_ANSWERS, timeout=TIMEOUT)
+    if site.spec.has("access.console"):
+        node.put(f"/root/{name}.sh", _build_scripts(format_description(site.spec))[name])
+    return node.run(f"{_LOGIN}\n{command}", cwd="/root", answers=CONSOLE_ANSWERS, timeout=TIMEOUT)

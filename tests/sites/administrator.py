@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 
 from sandbox import Result
 
-from . import access, alarms, obstacles, rules
+from . import access, alarms, mirror, obstacles, rules
 from .obstacles import Obstacle
 from .rules import Run, Violation
 from .site import Site, open_site
@@ -50,9 +50,10 @@ class Administrator:
 
     def set_up(self) -> SiteResult:
         dead_end = ""
+        earlier_faults = self._list_update_faults()
         try:
             if self._site.spec.has("access.ssh"):
-                access.deliver_description(self._site)
+                access.prepare_workstation(self._site)
                 self._repeat_until_done("pvegen apply", list(self._site.nodes))
             else:
                 self._visit_consoles()
@@ -63,7 +64,15 @@ class Administrator:
         for name, faults in list_final_faults(self._site).items():
             states[name] = replace(states[name], missing=[*states[name].missing, *faults])
         self._result.violations += rules.judge_end(states, unnamed, dead_end)
+        self._result.violations += rules.judge_sources(earlier_faults, self._list_update_faults())
         return self._result
+
+    def _list_update_faults(self) -> dict[str, set[str]]:
+        """Returns {node: the faults of its own `apt-get update`}, if the description has repositories."""
+        site = self._site
+        if site.spec.has("packages.none"):
+            return {}
+        return {name: mirror.list_update_faults(node, site.spec) for name, node in site.running.items()}
 
     def _visit_consoles(self) -> None:
         first = self._site.first
@@ -116,7 +125,7 @@ class Administrator:
 
     def _appears_on_new_network(self, cause: str) -> bool:
         has_moved = self._site.spec.has("network.moved") and self._console == self._site.last
-        is_local = cause in ("names.installer", "clock.reset")
+        is_local = cause in ("names.installer", "clock.reset", "dpkg.interrupted")
         is_local |= cause.startswith(("sshd.", "resolver."))
         is_on_new_link = (
             cause in ("filter.udp", "cable.filtered", "cable.unplugged") and self._site.spec["link"] != "none"

@@ -14,6 +14,7 @@ TRUE_REMARKS = {
     "time.node": ("time.own_clock",),
     "time.server target.(pve-6|alt-p8.*)": ("health.time_untested",),
     "packages.(?!none).*": ("packages.dropped", "packages.dropped_backports", "packages.skipped"),
+    "mirror.snapshot": ("packages.omitted",),
     "packages.proxy": ("thing.others",),
     "nodes.[23]": ("join.storage_at_risk",),
     "join.api": ("join.links_untested",),

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ipaddress
 import json
 
+from helpers.company_ca import get_certificates
 from sandbox.iso import get_default_system
 from sandbox.systems import load_system
 
@@ -13,6 +14,7 @@ from .spec import SiteSpec
 CLUSTER, DOMAIN, TIMEZONE, PACKAGE = "site", "example.org", "Asia/Tokyo", "site-tool"
 GATEWAY, WORKSTATION, DNS_SERVER, MIRROR, TIME_SERVER = "10.0.0.1", "10.0.0.2", "10.0.0.53", "10.0.0.80", "10.0.0.123"
 MIRROR_NAME, MEDIUM = "apt.example.org", "/media/mirror"
+PROXY = f"http://{MIRROR}:80"
 LIMITS = {"network": 10, "quorum": 60, "join": 180}
 
 
@@ -41,7 +43,11 @@ def format_description(spec: SiteSpec) -> str:
         url = _get_mirror_url(spec)
         text += _format_table("[packages]", system=f"{url}/debian", security=f"{url}/security", install=[PACKAGE])
     if spec["packages"] == "proxy":
-        text += _format_table("[datacenter]", http_proxy=f"http://{MIRROR}:80")
+        text += _format_table("[datacenter]", http_proxy=PROXY)
+    if spec["packages"] == "company-ca":
+        certificate = get_certificates(MIRROR).authority
+        path = "/usr/local/share/ca-certificates/company.crt"
+        text += _format_table("[[file]]", path=path, content=certificate, run=["update-ca-certificates"])
     prefix_length = 64 if spec["link"] == "ipv6" else 24
     link_addresses = {name: f"{address}/{prefix_length}" for name, address in spec.link_addresses.items()}
     if link_addresses:
@@ -73,8 +79,10 @@ def _build_network(spec: SiteSpec) -> dict[str, object]:
 def _get_mirror_url(spec: SiteSpec) -> str:
     if spec["packages"] == "medium":
         return f"file://{MEDIUM}"
-    if spec["packages"] == "proxy":
+    if spec.has("packages.(environment-)?proxy"):
         return "http://outside.example.org"
+    if spec["packages"] == "company-ca":
+        return f"https://{MIRROR}"
     return f"http://{MIRROR_NAME if spec.has('packages.by-.*') else MIRROR}"
 
 

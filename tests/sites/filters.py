@@ -5,10 +5,14 @@ from __future__ import annotations
 import subprocess
 from collections.abc import Collection, Sequence
 
-from .description import GATEWAY
+from .description import GATEWAY, MIRROR
 from .spec import SiteSpec
 
-BEFORE_SERVERS = {"gateway.no-ping": f"-d {GATEWAY} -p icmp", "dns.silent": f"-d {GATEWAY} -p udp --dport 53"}
+BEFORE_SERVERS = {
+    "gateway.no-ping": f"-d {GATEWAY} -p icmp",
+    "dns.silent": f"-d {GATEWAY} -p udp --dport 53",
+    "packages.silent": f"-d {MIRROR}",
+}
 BETWEEN_NODES = {
     "filter.ping": "-p icmp",
     "filter.udp": "-p udp --dport 5404:5412",

@@ -69,6 +69,9 @@ OBSTACLES = (
     ),
     Obstacle("packages.dead", _NO_MIRROR, "Check that the mirror is running"),
     Obstacle("packages.expired", ("packages.expired_do", *_NO_MIRROR), "Update the mirror"),
+    Obstacle("packages.silent", _NO_MIRROR, "Check that the mirror is running"),
+    Obstacle("packages.environment-proxy", ("packages.environment_proxy_do",), "add http_proxy = ", _NO_MIRROR),
+    Obstacle("dpkg.interrupted", ("packages.interrupted",), "run: (?P<command>dpkg --configure -a;.* install)"),
     Obstacle("filter.udp", _DEAD_LINK, _ALLOW_LINK),
     Obstacle(
         "filter.ssh",

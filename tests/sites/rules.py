@@ -1,8 +1,8 @@
-"""The three rules that hold for every site. They judge recorded runs, and need no sandbox."""
+"""The four rules that hold for every site. They judge recorded runs, and need no sandbox."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -98,3 +98,14 @@ def judge_members(run: Run) -> Iterator[Violation]:
             yield Violation(3, f"{name} has lacked quorum long enough to be fenced")
         if before.has_guest and not after.has_guest:
             yield Violation(3, f"{name} has lost its guest")
+
+
+def judge_sources(before: Mapping[str, Set[str]], after: Mapping[str, Set[str]]) -> Iterator[Violation]:
+    """Rule 4: root's own `apt-get update` ends no worse than before. The arguments are {node: its faults}.
+
+    A node that was off at the start had the same repositories as the others.
+    """
+    usual_faults = set().union(*before.values())
+    for name, faults in after.items():
+        if new_faults := sorted(faults - before.get(name, usual_faults)):
+            yield Violation(4, f"apt-get update now fails on {name}: {', '.join(new_faults)}")

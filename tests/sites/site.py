@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 
+from helpers.company_ca import get_certificates
 from sandbox import Sandbox, Switch
 from sandbox.holder import Holder
 from sandbox.iso import get_default_system
@@ -97,7 +98,12 @@ class Site:
         elif condition == "resolver.generated":
             existing.regenerate_resolv_conf(self.nodes[self.edited])
         elif condition == "packages.expired":
-            mirror.get_snapshot(self.spec["target"]).publish(self.folder / "mirror")
+            mirror.get_snapshot(self.spec).publish(self.folder / "mirror")
+        elif condition == "packages.silent":
+            self.spec = self.spec.replace(condition, "packages.mirror")
+            filters.load_rules(self.switch.enter(), filters.list_server_rules(self.spec))
+        elif condition == "packages.environment-proxy":
+            self.spec = self.spec.replace(condition, "packages.proxy")
         elif condition == "member.off":
             [name] = self.off
             self.boot(name)
@@ -123,8 +129,11 @@ class Site:
     def _start_servers(self, stack: ExitStack) -> None:
         folder = self.folder / "mirror"
         if self.spec["packages"] != "none":
-            mirror.get_snapshot(self.spec["target"], is_expired=self.spec.has("packages.expired")).publish(folder)
-        program = [sys.executable, "-IS", str(MOCKS / "servers.py"), DNS_SERVER, MIRROR, MIRROR_NAME, str(folder)]
+            mirror.get_snapshot(self.spec, is_expired=self.spec.has("packages.expired")).publish(folder)
+        certificate = self.folder / "mirror.pem"
+        certificate.write_text(get_certificates(MIRROR).server)
+        arguments = [DNS_SERVER, MIRROR, MIRROR_NAME, str(folder), str(certificate)]
+        program = [sys.executable, "-IS", str(MOCKS / "servers.py"), *arguments]
         stack.enter_context(closing(Holder([*self.switch.enter(), *program])))
         for condition in SERVERS.keys() & self.spec.conditions:
             self.switch.ip(f"address delete {SERVERS[condition]}/24 dev sw0")
@@ -154,8 +163,10 @@ class Site:
         node = self.nodes[name]
         node.run("cat >>/root/.ssh/authorized_keys", stdin=get_root_key("workstation")[1]).check()
         self._prepare_time_service(node)
-        if self.spec["packages"] != "none":
-            mirror.prepare_apt(node, self.spec["target"])
+        if self.spec.has("packages.(?!none).*|dpkg.interrupted"):
+            mirror.prepare_apt(node, self.spec)
+        if name == self.last and self.spec.has("dpkg.interrupted"):
+            mirror.add_package(node, "editor", "2", "unpacked")
         if name == self.last and self.spec["clock"] != "right":
             offset = 3600 if self.spec["clock"] == "ahead" else YEAR_2010 - int(time.time())
             node.setting("clock-offset", f"{offset}\n")

@@ -32,6 +32,10 @@ class SiteSpec:
         """Returns whether each pattern matches one of the conditions."""
         return all(any(re.fullmatch(pattern, condition) for condition in self.conditions) for pattern in patterns)
 
+    def replace(self, old: str, new: str) -> SiteSpec:
+        """Returns the site with another condition in place of one."""
+        return SiteSpec(tuple(new if condition == old else condition for condition in self.conditions))
+
     @property
     def addresses(self) -> dict[str, str]:
         """{name: address} of the nodes."""

@@ -73,7 +73,7 @@ def _build_job_tests(spec: SiteSpec, name: str) -> dict[str, str]:
     elif server := get_time_server(spec):
         tests["time server"] = f"grep -q -w -E '^(server |NTP=){server}' {TIME_FILES}"
     if spec["packages"] != "none":
-        tests["package"] = PACKAGE
+        tests["package"] = f"dpkg-query -W -f '${{db:Status-Status}}' {PACKAGE} | grep -x installed"
     if spec["nodes"] != "1":
         tests["membership"] = f'grep -F \'"name": "{CLUSTER}"\' /etc/pve/.members'
     return tests
@@ -97,6 +97,8 @@ def _build_final_tests(spec: SiteSpec, name: str) -> dict[str, str]:
             tests |= {line: f"grep -F '{line}' {COROSYNC_CONF}" for line in lines}
     if spec.has("dns.(server|dead)"):
         tests["first DNS server"] = f"grep -m 1 '^nameserver' /etc/resolv.conf | grep -w -F {DNS_SERVER}"
+    if spec.has("dpkg.interrupted"):
+        tests["finished packages"] = "! dpkg-query -W -f '${db:Status-Status}\\n' | grep -x unpacked"
     if spec.has("time.node") and (server := get_time_server(spec)) != spec.addresses[name]:
         tests[f"time from {server}"] = f"chronyc -c -n tracking | grep -F ,{server},"
     return tests

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from sites import alarms, obstacles
-from sites.rules import NodeState, Run, judge_end, judge_job, judge_members
+from sites.rules import NodeState, Run, judge_end, judge_job, judge_members, judge_sources
 from sites.spec import DIMENSIONS, generate_spec, parse_spec
 
 from pvegen.shell.snippets import Messages
@@ -96,6 +96,12 @@ def test_the_sites_name_only_existing_messages() -> None:
     keys = [key for obstacle in obstacles.OBSTACLES for key in (*obstacle.causes, *obstacle.effects)]
     keys += [key for remarks in alarms.TRUE_REMARKS.values() for key in remarks]
     assert [key for key in keys if obstacles.has_message("", key)] == []
+
+
+def test_only_a_new_fault_of_apt_is_a_violation() -> None:
+    before = {"pve1": {"enterprise", "debian"}}
+    assert list(judge_sources(before, {"pve1": {"enterprise"}, "pve2": {"debian"}})) == []
+    assert [violation.rule for violation in judge_sources(before, {"pve1": {"mirror"}, "pve2": {"mirror"}})] == [4, 4]
 
 
 @pytest.mark.not_quick

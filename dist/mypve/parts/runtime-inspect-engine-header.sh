@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet 8713cd6d82ec98910162c69ac25d278f4ecb0baaa211a7bc7688e2c8e7efc0c4
+# RUNTIME 0.14.0 etcnet d5480a498731be1ea777cb5ad0720ad210bef7876d0d0a708ef05dfa2eb37067
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

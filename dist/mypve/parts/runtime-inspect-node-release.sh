@@ -37,14 +37,28 @@ read_pve_version() {
 # need_packages NAME...: requires that these packages are installed, or that this run installs them.
 need_packages() {
     query_packages "$@"
-    missing=''
+    missing='' unfinished=''
     for package in "$@"; do
         if will_provide package "$package"; then continue; fi
-        if will_provide removal "$package" || ! read_package "$package"; then missing="$missing$package "; fi
+        if will_provide removal "$package"; then
+            missing="$missing$package "
+        elif ! read_package "$package"; then
+            if [ -n "$package_version" ]; then unfinished="$unfinished$package "; else missing="$missing$package "; fi
+        fi
     done
+    if [ -n "$unfinished" ]; then report_unfinished_packages "${unfinished% }"; fi
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
         "packages are installed: $*" "Add them to [packages] install in the description, or run: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages]." \
         test -z "$missing"
+}
+
+# report_unfinished_packages "NAME...": fails a requirement for these packages. verify accepts a running installation.
+report_unfinished_packages() {
+    if ! is_dpkg_locked; then
+        need_failed --fault 'packages.interrupted' 'an earlier package installation is unfinished' 'If it was an update, finish it with: sh update.sh packages. Otherwise run: dpkg --configure -a; apt-get --fix-broken install' '' "$1"
+    elif [ "$call" != verify ]; then
+        need_failed --fault 'packages.locked' 'another process holds APT'\''s lock' 'Wait until that process has finished, then repeat this command. Do not remove the lock file.' '' "$1"
+    fi
 }
 
 # will_have_program PROGRAM PACKAGE...: returns whether the program is available after this run's package changes. Each

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cc7974d2744812a330643cc90ac993e4c00b8f67228dd36e20632ef0cf4a3352'
+digest='7d6efe6c2996cc003f011a12800683435b183fcea815f3bf9c247cb0f088d821'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3e3948eb41dac9a1f0c86c23c6befb43fea281d2ff68a72d910e81bbc896de16'
+digest='428415ecbf1cdc17930dd901d7afd912f39eae2007b5134e5319f66a1e6ee400'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -34,6 +34,7 @@
 #   sdn                           Software-defined networks
 #   storage-health       changes  Whether this node can use the storages of the cluster
 #   time-source                   The node's time source
+#   unfinished-packages           Interrupted package installations
 #   shared-*                      One helper each, such as the reader of a file
 #   HANDS                changes  The runtime, first section: writing files, running commands, and reverting changes
 #   INSPECT                       The runtime, second section: options, requirements, comparisons, plans and output

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='89b35678b91cacc78508cf2e4171fd4c537da7eaf0cd2b826db3eb00e18400d2'
+digest='a79997cac1f29f9df0775089989ed8df9cd4a8befda2d7a0a817fefce6aba650'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 """A site's DNS server, and its mirror, which also answers as a proxy. They run on the switch until their input ends.
 
-Usage: servers.py DNS-ADDRESS MIRROR-ADDRESS MIRROR-NAME FOLDER
+Usage: servers.py DNS-ADDRESS MIRROR-ADDRESS MIRROR-NAME FOLDER CERTIFICATE-WITH-KEY
 """
 
 import functools
@@ -8,11 +8,12 @@ import http.server
 import re
 import socket
 import socketserver
+import ssl
 import struct
 import sys
 import threading
 
-DNS_ADDRESS, MIRROR_ADDRESS, MIRROR_NAME, FOLDER = sys.argv[1:]
+DNS_ADDRESS, MIRROR_ADDRESS, MIRROR_NAME, FOLDER, CERTIFICATE = sys.argv[1:]
 
 
 class MirrorHandler(http.server.SimpleHTTPRequestHandler):
@@ -36,10 +37,12 @@ class NameHandler(socketserver.DatagramRequestHandler):
         self.wfile.write(query[:2] + struct.pack("!5H", flags, 1, bool(record), 0, 0) + question + record)
 
 
-for server in (
-    socketserver.UDPServer((DNS_ADDRESS, 53), NameHandler),
-    socketserver.ThreadingTCPServer((MIRROR_ADDRESS, 80), functools.partial(MirrorHandler, directory=FOLDER)),
-):
+handler = functools.partial(MirrorHandler, directory=FOLDER)
+http_server, https_server = (socketserver.ThreadingTCPServer((MIRROR_ADDRESS, port), handler) for port in (80, 443))
+context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+context.load_cert_chain(CERTIFICATE)
+https_server.socket = context.wrap_socket(https_server.socket, server_side=True)
+for server in (socketserver.UDPServer((DNS_ADDRESS, 53), NameHandler), http_server, https_server):
     threading.Thread(target=server.serve_forever, daemon=True).start()
 print("ready", flush=True)
 sys.stdin.read()
