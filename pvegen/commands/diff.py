@@ -18,24 +18,28 @@ import click
 from pvegen.bundle import file
 from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
-from pvegen.comparison.added_code import find_added_code
+from pvegen.comparison.added_code import compare_shared_code
 from pvegen.comparison.baseline import (
     Baseline,
-    compare_scripts_with_git_revision,
+    find_committed_build,
     load_built_baseline,
     load_description_at_revision,
 )
-from pvegen.comparison.change_report import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
+from pvegen.comparison.change_report import format_diff_markdown, format_diff_text
 from pvegen.comparison.compare import Comparison, compare_clusters
 from pvegen.comparison.deleted_keys import list_deleted_keys
+from pvegen.comparison.json_report import format_diff_json
 from pvegen.comparison.leftovers import list_dropped_entries
 from pvegen.comparison.new_cluster import assess_new_cluster
+from pvegen.comparison.new_nodes import describe_new_nodes
+from pvegen.comparison.new_warnings import find_new_warnings, list_recorded_warnings
+from pvegen.comparison.report import DiffReport
 from pvegen.comparison.reverts import find_reverted_scripts
 from pvegen.comparison.table_rules import list_diff_rules
 from pvegen.compat.commands.old_baseline import adapt_old_baseline
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
-from pvegen.describe.load import DEFAULT, load_description
+from pvegen.describe.load import DEFAULT, LoadResult, load_description
 from pvegen.describe.model.spelling import spell_last_key
 from pvegen.error_report import supports_colour
 from pvegen.messages import catalogue, errors
@@ -106,9 +110,9 @@ def print_diff(
     now = get_valid_description_or_exit(new_file)
     if against is not None:
         loaded = load_description(against, all_targets)
-        before = Baseline(loaded.source.name, get_valid_description_or_exit(loaded))
+        before = Baseline(loaded.source.name, get_valid_description_or_exit(loaded), warnings=loaded.diagnostics)
     elif since is not None:
-        before = _load_revision_baseline(described, since, dist, all_targets, snippets)
+        before = _load_revision_baseline(described, now, since, dist, all_targets, snippets)
     else:
         before = _load_dist_baseline(Path(dist or "dist"), now, all_targets, snippets)
 
@@ -119,32 +123,44 @@ def print_diff(
             described, dist=dist, against=against, since=since, snippets=snippets, targets=targets
         )
 
-    compared = _compare_with_baseline(before, now, all_targets, snippets)
-    # "git revert" also reverts committed scripts, which then match the description.
-    is_built = before.kind == "folder" and not compared.changes
-    reverted = find_reverted_scripts(described, now, None if is_built else compared.run, all_targets)
-
-    old = before.view
-    dropped = [*list_dropped_entries(old, now, all_targets), *list_deleted_keys(old, now)] if old else []
-    name = catalogue.escape_unprintable(new_file.source.name)
-    added_code = find_added_code(old, now, all_targets, Renderer(snippets)) if old and compared.changes else []
+    report = _compare_descriptions(before, described, new_file, all_targets, snippets)
+    report = report._replace(runbook=runbook_command, replaced=replaced)
     if replaced:
         # The other nodes create what the new machine has lost in /etc/pve, and must accept its keys.
-        compared = compared._replace(run=[node.name for node in sort_nodes_in_run_order(now.nodes)])
-    report = DiffReport(before, name, compared, runbook_command, reverted, dropped, added_code, replaced)
+        all_nodes = [node.name for node in sort_nodes_in_run_order(now.nodes)]
+        report = report._replace(compared=report.compared._replace(run=all_nodes))
 
     if runbook is not None and manual_operations and manual_operations[0].kind == "first_joins":
         report = report._replace(
             obstacle=catalogue.format_message("review", "first_joins", **manual_operations[0].facts)
         )
     # After the change is built, the comparison is empty. Keep the runbook that was written before the build.
-    if runbook is not None and (not is_built or compared.run):
+    if runbook is not None and (not report.is_built or report.compared.run):
         _write_runbook(runbook, report, now, all_targets, replaced, snippets)
 
     print(_format_report(report, form), end="")
     if report.obstacle:
         return errors.EXIT_FAILURE
     return errors.EXIT_CHANGES if exit_code and report.has_changes else 0
+
+
+def _compare_descriptions(
+    before: Baseline, described: str, new_file: LoadResult, all_targets: Targets, snippets: Path | None
+) -> DiffReport:
+    """Returns the report without its runbook. `new_file` is the valid description at the path `described`."""
+    old, now = before.view, get_valid_description_or_exit(new_file)
+    compared = _compare_with_baseline(before, now, all_targets, snippets)
+    report = DiffReport(before, catalogue.escape_unprintable(new_file.source.name), compared)
+    if old and compared.changes:
+        report = report._replace(shared_code=compare_shared_code(old, now, all_targets, Renderer(snippets)))
+    if not report.is_built:
+        report = report._replace(warnings=find_new_warnings(old, before.warnings, now, new_file.diagnostics))
+    return report._replace(
+        # "git revert" also reverts committed scripts, which then match the description.
+        reverted=find_reverted_scripts(described, now, None if report.is_built else compared.run, all_targets),
+        dropped=[*list_dropped_entries(old, now, all_targets), *list_deleted_keys(old, now)] if old else [],
+        new_nodes=describe_new_nodes(now, compared.added),
+    )
 
 
 def _format_report(report: DiffReport, form: str) -> str:
@@ -208,7 +224,7 @@ def _compare_with_baseline(before: Baseline, now: View, all_targets: Targets, sn
 
 
 def _load_revision_baseline(
-    described: str, revision: str, dist: str | None, all_targets: Targets, snippets: Path | None
+    described: str, now: View, revision: str, dist: str | None, all_targets: Targets, snippets: Path | None
 ) -> Baseline:
     """Loads a cluster description and its built scripts from a git revision, as the old side of `pvegen diff`.
 
@@ -217,10 +233,18 @@ def _load_revision_baseline(
     loaded = load_description_at_revision(described, revision, all_targets)
     if loaded is None:
         return Baseline(f"{revision}:{described}", view=None, kind="revision")
-    view = get_valid_description_or_exit(loaded)
     outputs = [Path(dist).absolute()] if dist else [Path("dist"), Path(described).with_name("dist")]
-    code = compare_scripts_with_git_revision(view, dict.fromkeys(outputs), revision, all_targets, snippets)
-    return Baseline(loaded.source.name, view, "revision", code)
+    cluster = (loaded.view or now).description.cluster.name
+    build = find_committed_build(cluster, dict.fromkeys(outputs), revision, all_targets)
+
+    # A newer pvegen may reject the old description. The change that corrects it is then compared with the old build.
+    if loaded.view is None and build and build.view:
+        name, view = f"{revision}:{build.place.as_posix()}", build.view
+        warnings = list_recorded_warnings(view, all_targets)
+    else:
+        name, view, warnings = loaded.source.name, get_valid_description_or_exit(loaded), loaded.diagnostics
+    code = build.compare_scripts(view, all_targets, snippets) if build else None
+    return Baseline(name, view, "revision", code, warnings=warnings)
 
 
 def _load_dist_baseline(output: Path, now: View, all_targets: Targets, snippets: Path | None) -> Baseline:

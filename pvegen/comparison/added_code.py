@@ -1,6 +1,9 @@
-"""Finds the shared code that a change of the description brings into a cluster's scripts."""
+"""Finds the shared code that a change of the description brings into a cluster's scripts, or takes out."""
 
 from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
 
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
@@ -9,10 +12,18 @@ from pvegen.shell.runtime import NO_HOST_CODE_FOLDER
 from pvegen.targets import Targets
 
 
-def find_added_code(old: View, new: View, targets: Targets, renderer: Renderer) -> list[str]:
-    """Returns the name of each chapter, and each network manager's code, that is new."""
+class SharedCodeChange(NamedTuple):
+    """The name of each chapter, and each network manager's code, that is new, and whether any code has left."""
+
+    added: Sequence[str] = ()
+    has_removed: bool = False
+
+
+def compare_shared_code(old: View, new: View, targets: Targets, renderer: Renderer) -> SharedCodeChange:
+    """Compares the shared code that this pvegen puts into the scripts of two descriptions."""
     before, after = _list_shared_files(old, targets, renderer), _list_shared_files(new, targets, renderer)
-    return list(dict.fromkeys(name for key, name in after.items() if key not in before))
+    added = list(dict.fromkeys(name for key, name in after.items() if key not in before))
+    return SharedCodeChange(added, has_removed=bool(before.keys() - after.keys()))
 
 
 def _list_shared_files(view: View, targets: Targets, renderer: Renderer) -> dict[tuple[str, str], str]:

@@ -16,11 +16,13 @@ from typing import Literal, NamedTuple
 from pvegen import __version__
 from pvegen.comparison.built_folder import load_recorded_description, open_built_folder
 from pvegen.comparison.committed_folder import CommittedFolder
+from pvegen.comparison.new_warnings import list_recorded_warnings
 from pvegen.comparison.parts import PartChanges, compare_script_parts
 from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.messages.catalogue import escape_unprintable, make_user_error
+from pvegen.messages.diagnostic import Diagnostic
 from pvegen.output.collapsed import VERSION, commits_only_visible_files, render_version_file
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.output.parts import PARTS, assemble_script, split_scripts_into_part_files
@@ -51,6 +53,7 @@ class Baseline(NamedTuple):
     - `kind`: where it was loaded from.
     - `code`: how its built scripts differ from a fresh build, or None if there are none to compare.
     - `plans`: the planned steps of each node's script, if known.
+    - `warnings`: those of the earlier description.
     """
 
     name: str
@@ -58,6 +61,7 @@ class Baseline(NamedTuple):
     kind: Literal["file", "folder", "revision"] = "file"
     code: CodeChanges | None = None
     plans: tuple[Script, ...] = ()
+    warnings: Sequence[Diagnostic] = ()
 
 
 def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) -> Baseline:
@@ -75,18 +79,30 @@ def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) ->
     plans = plan_node_scripts(view, targets.load(view.description.cluster.target))
     files = {path.relative_to(place).as_posix(): path.read_bytes() for path in place.rglob("*") if path.is_file()}
     code = _compare_scripts_with_fresh_build(manifest, files, plans, snippets)
-    return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans))
+    warnings = list_recorded_warnings(view, targets)
+    return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans), warnings)
 
 
-def compare_scripts_with_git_revision(
-    view: View, outputs: Iterable[Path], revision: str, targets: Targets, snippets: Path | None
-) -> CodeChanges | None:
-    """Compares the scripts committed at a git revision with what this pvegen builds from their description.
+class CommittedBuild(NamedTuple):
+    """A cluster's built folder at a git revision. `view` is the description that it records, if that is readable."""
 
-    `view` is the description at that revision. `outputs` are the folders in which to look for its build. Returns None
-    if none of them has one.
-    """
-    cluster = view.description.cluster.name
+    place: Path
+    manifest: Manifest
+    files: Mapping[str, bytes]
+    view: View | None
+
+    def compare_scripts(self, described: View, targets: Targets, snippets: Path | None) -> CodeChanges:
+        """Compares its scripts with what this pvegen builds. `described` is the description at that revision."""
+        # The committed build may be older than the committed description.
+        source = self.view or described
+        plans = plan_node_scripts(source, targets.load(source.description.cluster.target))
+        return _compare_scripts_with_fresh_build(self.manifest, self.files, plans, snippets)
+
+
+def find_committed_build(
+    cluster: str, outputs: Iterable[Path], revision: str, targets: Targets
+) -> CommittedBuild | None:
+    """Returns a cluster's build at a git revision, or None if none of the folders `outputs` has one."""
     places = []
     for output in outputs:
         places.append(output / cluster)
@@ -102,11 +118,7 @@ def compare_scripts_with_git_revision(
             manifest = parse_manifest(textfile.decode_text(files[MANIFEST]))
         except (KeyError, ValueError):
             continue
-        # The committed build may be older than the committed description.
-        source = load_recorded_description(manifest, targets) or view
-        return _compare_scripts_with_fresh_build(
-            manifest, files, plan_node_scripts(source, targets.load(source.description.cluster.target)), snippets
-        )
+        return CommittedBuild(place, manifest, files, load_recorded_description(manifest, targets))
     return None
 
 

@@ -1,7 +1,7 @@
 """Formats the notice of `build` and `diff` about the objects that are no longer described.
 
 The notice has one section for each fate, which says what happens to an object in the cluster: for example, the next
-plan removes it, or it stays. For an object that stays, the notice gives the command that removes it. It also suggests
+plan removes it, or it stays. The notice gives the command that removes it. For an object that stays, it also suggests
 the settings with which pvegen would remove it: the line `format = 3`, or the object's table in [exclusive].
 
 A line is a pair of its level of indentation and its text. Level 0 is a heading. `quote` formats a name or a command.
@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
 from pvegen.messages import catalogue
-from pvegen.messages.markdown import format_code_span
+from pvegen.messages.markdown import format_literal
 from pvegen.pve.firewall import FIREWALL_RULE
 from pvegen.pve.removal import load_removal_kinds
 from pvegen.tables.dropped_object import FIREWALL, MEMBER, OPEN_PORT, DroppedObject
@@ -46,7 +46,7 @@ def _indent(lines: Iterable[tuple[int, str]]) -> str:
 def format_dropped_objects_as_markdown(dropped: Sequence[DroppedObject]) -> str:
     """Formats the notice for a pull request comment."""
     lines = []
-    for level, text in _list_lines(dropped, format_code_span):
+    for level, text in _list_lines(dropped, format_literal):
         if level == 0:
             lines.append(f"\n{text}\n")
         else:
@@ -75,7 +75,20 @@ def _format_item(item: DroppedObject, quote: Callable[[str], str]) -> str:
         return _format("on_nodes", name=quote(item.name), nodes=", ".join(item.nodes))
     if item.fate == Fate.KEEPS_VALUE:
         return _explain_kept_option(item, quote)
-    return quote(item.name)
+    return _explain_removal(item, quote) if item.fate == Fate.REMOVED else quote(item.name)
+
+
+def _explain_removal(item: DroppedObject, quote: Callable[[str], str]) -> str:
+    """Names an object that the next plan removes, with the command that the script runs."""
+    # Scripts rewrite the firewall's files. The commands of its objects are only for a manual removal.
+    if item.name.startswith(f"{FIREWALL}/"):
+        return _format("removed_from_file", name=quote(item.name))
+    if not item.command:
+        return quote(item.name)
+    command = shlex.join(item.command)
+    if item.kind == MEMBER:  # only the node knows the user's other groups
+        command = f"{shlex.join(item.command[:-1])} OTHER_GROUPS"
+    return _format("removed_with", name=quote(item.name), command=quote(command))
 
 
 def _explain_kept_option(option: DroppedObject, quote: Callable[[str], str]) -> str:

@@ -23,6 +23,7 @@ from pvegen.describe.model.description import Description
 from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind, list_kinds_for_pattern
 from pvegen.script.risks import Risk
+from pvegen.shell.steps import get_step_metadata
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.fates import Fate
@@ -46,9 +47,11 @@ def correct_removal_steps(
     # The removal step has a list of the described objects, so it also differs when one is added. That is harmless.
     steps = _mark_as_harmless(steps, _REMOVAL_STEP)
 
-    if Fate.REMOVED in fates or _widens_exclusive(edit) or _moves_to_format_3(edit):
-        nothing_stays = fates <= {Fate.REMOVED}
-        if nothing_stays:
+    if Fate.REMOVED in fates:
+        steps = _restore_usual_risks(steps, some_object_stays=len(fates) > 1)
+        steps = _mark_as_removing(steps, _REMOVAL_STEP, [first_node])
+    elif _widens_exclusive(edit) or _moves_to_format_3(edit):
+        if not fates:
             steps = _replace_risks(steps, [Risk.LEFT_UNCHANGED], Risk.HARMLESS)
         steps = _mark_as_removing(steps, _REMOVAL_STEP, [first_node])
 
@@ -61,6 +64,13 @@ def correct_removal_steps(
 
 def _replace_risks(steps: list[ChangedStep], old: Sequence[Risk], new: Risk) -> list[ChangedStep]:
     return [step._replace(risk=new) if step.risk in old else step for step in steps]
+
+
+def _restore_usual_risks(steps: list[ChangedStep], *, some_object_stays: bool) -> list[ChangedStep]:
+    """Gives the steps that lose an object their usual risk: its removal has at least the effect of disabling it."""
+    losing = [step for step in steps if step.risk == Risk.LEFT_UNCHANGED]
+    others = [step for step in steps if some_object_stays or step not in losing]
+    return others + [step._replace(risk=get_step_metadata(step.step).risk) for step in losing]
 
 
 def _mark_as_harmless(steps: list[ChangedStep], name: str) -> list[ChangedStep]:

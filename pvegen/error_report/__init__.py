@@ -73,13 +73,13 @@ def render_report(
         for diagnostic in diagnostics:
             by_file.setdefault(diagnostic.source.name, []).append(diagnostic)
 
-    findings = [finding for diagnostics in by_file.values() for finding in _collect_findings(texts, diagnostics)]
+    findings = [finding for diagnostics in by_file.values() for finding in collect_findings(texts, diagnostics)]
     module = import_module(f"pvegen.error_report.{form}")
     rendered: str = module.render(Report(findings, sources, strict, colour), texts)
     return rendered
 
 
-def _collect_findings(texts: Catalogue, diagnostics: list[Diagnostic]) -> list[Finding]:
+def collect_findings(texts: Catalogue, diagnostics: list[Diagnostic]) -> list[Finding]:
     """Formats the diagnostics of one file, removes duplicates, and sorts them by position."""
     findings: dict[tuple[Place, str, str], Finding] = {}
     for original in diagnostics:

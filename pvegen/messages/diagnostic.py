@@ -25,6 +25,7 @@ class Diagnostic:
     - `inside`: a character range within a string value.
     - `facts`: the values for the placeholders of its message.
     - `place`: the position, if the text is not valid TOML and therefore has no keys.
+    - `merged_path`: after `move_to_origin`, the key in the description that is merged with its included files.
     """
 
     error_name: str
@@ -34,6 +35,7 @@ class Diagnostic:
     inside: tuple[int, int] | None = None
     facts: dict[str, Any] = field(default_factory=dict)
     place: Place | None = None
+    merged_path: Path = ()
 
     @property
     def code(self) -> str:
@@ -51,6 +53,7 @@ class Diagnostic:
             if isinstance(fact, LineReference) and fact.source is None:
                 source, path = self.source.find_origin(fact.path)
                 self.facts[name] = LineReference(path, fact.part, source)
+        self.merged_path = self.path
         self.source, self.path = self.source.find_origin(self.path)
 
 

@@ -31,9 +31,23 @@ def format_code_span(value: object) -> str:
     return escape_markdown(text) if re.search(r"[`|]|^\s|\s$|^$", text) else f"`{text}`"
 
 
+def format_literal(value: object) -> str:
+    """Formats any value as inline code, outside a table.
+
+    In a comment, escaping is not enough: forges turn "@all" into a mention, "#1" into a link and "$x$" into a formula.
+    """
+    text = escape_unprintable(str(value))
+    fence = "`" * (_count_consecutive_backticks([text]) + 1)
+    padding = " " if re.search(r"^[` ]|[` ]$|^$", text) else ""
+    return f"{fence}{padding}{text}{padding}{fence}"
+
+
+def _count_consecutive_backticks(lines: list[str]) -> int:
+    return max((len(found) for line in lines for found in re.findall("`+", line)), default=0)
+
+
 def format_code_block(lines: list[str], kind: str) -> str:
     """Formats lines as a fenced code block. The fence is longer than any run of backticks in them."""
     shown = [escape_unprintable(str(line)) for line in lines]
-    longest = max((len(found) for line in shown for found in re.findall("`+", line)), default=0)
-    fence = "`" * max(3, longest + 1)
+    fence = "`" * max(3, _count_consecutive_backticks(shown) + 1)
     return "\n".join([fence + kind, *shown, fence])

@@ -5,8 +5,9 @@ from __future__ import annotations
 from helpers import workstation
 from pvegen import targets
 from pvegen.comparison.baseline import Baseline
-from pvegen.comparison.change_report import DiffReport, format_diff_text
+from pvegen.comparison.change_report import format_diff_text
 from pvegen.comparison.compare import Comparison, compare_clusters
+from pvegen.comparison.report import DiffReport
 from pvegen.describe.derivation.views import View
 
 

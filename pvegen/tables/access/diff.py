@@ -96,6 +96,8 @@ def _refine_risk(edit: Edit) -> dict[Risk, Risk]:
     The result maps the step's usual risk, a change of cluster-wide settings, to the one that replaces it.
     """
     key = edit.path[-1]
+    if key == "sync_time" and edit.now is None:  # this ends the sync, like `sync_enabled = false`
+        return {Risk.CLUSTER_WIDE: Risk.ACCESS}
     if key in ("comment", "firstname", "lastname", "email", "default", "sync_time", "needs_password"):
         return {}
     if key in ("sync_removes", "sync_defaults_remove_vanished") and set(edit.now or ()) - set(edit.was or ()):

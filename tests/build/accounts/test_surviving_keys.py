@@ -12,7 +12,9 @@ from scripts.nodes import describe_nodes
 from scripts.support import load_view
 
 from pvegen.comparison.baseline import Baseline
-from pvegen.comparison.change_report import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
+from pvegen.comparison.change_report import format_diff_markdown, format_diff_text
+from pvegen.comparison.json_report import format_diff_json
+from pvegen.comparison.report import DiffReport
 from pvegen.comparison.surviving_keys import find_surviving_keys
 from pvegen.describe.derivation.views import View
 
@@ -44,5 +46,7 @@ def test_every_format_names_the_place() -> None:
     old = load(ANNA + SIGNERS)
     report = DiffReport(Baseline("old", old), "new", compare_views(old, load(SIGNERS)))
     for text in (format_diff_text(report, colour=False), format_diff_markdown(report)):
-        assert has_command_message(text, "review", "surviving_key", label="anna", place="bundle.signers")
+        assert has_command_message(
+            text.replace("`", ""), "review", "surviving_key", label="anna", place="bundle.signers"
+        )
     assert [one["place"] for one in json.loads(format_diff_json(report))["surviving_keys"]] == ["bundle.signers"]

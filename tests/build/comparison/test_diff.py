@@ -20,8 +20,9 @@ from scripts.disks_support import format_pool_table
 from pvegen import __version__, targets
 from pvegen.comparison import variants as vary
 from pvegen.comparison.baseline import Baseline
-from pvegen.comparison.change_report import DiffReport, format_diff_markdown, format_diff_text
+from pvegen.comparison.change_report import format_diff_markdown, format_diff_text
 from pvegen.comparison.compare import Change, Comparison, Effect
+from pvegen.comparison.report import DiffReport
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
@@ -394,7 +395,7 @@ def test_added_and_removed_nodes_are_reported(project: Path) -> None:
     third = '\n[[node]]\nname = "pve3"\naddress = "10.0.0.253/24"\nnic = "eth0"\n'
     (project / "three.toml").write_text(MYPVE + third, "utf-8")
     shown = run_diff(project, "three.toml")
-    assert "node[pve3]: added" in shown and "pve3: new node; run its complete script. No script can remove it" in shown
+    assert "node[pve3]: added" in shown and has_command_message(shown, "review", "new_node", node="pve3")
     assert "a join replaces its /etc/pve\n  pve3: join (pvecm add)\n    node[pve3]: added\n" in shown
     [change] = json.loads(run_diff(project, "three.toml", "--format", "json"))["changes"]
     for step in ("bridge", "names"):
@@ -491,7 +492,7 @@ def test_a_different_runtime_is_reported_separately_from_description_changes(pro
     manifest.write_text(text.replace(hashlib.sha256(old).hexdigest(), hashlib.sha256(new).hexdigest()), "utf-8")
     shown = run_diff(project)
     assert "describe the same cluster" in shown and not has_command_message(shown, "review", "own_changed")
-    assert f"built by pvegen 0.0.9, and this is pvegen {__version__}. CHANGELOG.md in" in shown
+    assert has_command_message(shown, "review", "other_pvegen", version="0.0.9", this=__version__)
     report = json.loads(run_diff(project, "--format", "json"))
     assert (report["hands_changed"], report["chapters_changed"]) == (False, [])
     assert (report["built_otherwise"], report["own_parts_changed"]) == (["pve2.sh"], [])
@@ -561,7 +562,7 @@ def test_a_description_missing_from_the_revision_is_reported_as_new(project: Pat
     """This is the case in the pull request that adds the description."""
     create_repository(project)
     shown = run_diff(project, "--since", "HEAD", "--exit-code", status=4)
-    assert shown.startswith("cluster.toml is new: there is no HEAD:cluster.toml.\n\nRisk: ")
+    assert shown.startswith("cluster.toml is new: there is no HEAD:cluster.toml.\n\n") and "PVE903" in shown
     assert shown.endswith(
         "pve1: new node; run its complete script. No script can remove it from the cluster again.\n"
         "pve2: new node; run its complete script. No script can remove it from the cluster again.\n"
@@ -614,7 +615,7 @@ def test_markdown_output_is_escaped_and_colour_is_optional(rich: View) -> None:
     one = DiffReport(Baseline("a_b", rich), "c*d", compare_views(rich, changed))
     shown = format_diff_markdown(one)
     assert shown.startswith("Changes from a\\_b to c\\*d:\n\n**Risk: ")
-    assert "\n  - network.gateway: " in shown and shown.endswith("\n")
+    assert "\n  - `network.gateway`: " in shown and shown.endswith("\n")
     assert "\x1b[1;31m" in format_diff_text(one, colour=True) and "\x1b" not in format_diff_text(one, colour=False)
 
 

@@ -19,8 +19,10 @@ from helpers.diff_support import compare_views, format_comparison
 
 from pvegen import targets
 from pvegen.comparison.baseline import Baseline
-from pvegen.comparison.change_report import DiffReport, format_diff_json, format_diff_markdown
+from pvegen.comparison.change_report import format_diff_markdown
+from pvegen.comparison.json_report import format_diff_json
 from pvegen.comparison.key_changes import find_description_changes
+from pvegen.comparison.report import DiffReport
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.load import load_description_text

@@ -20,16 +20,16 @@ USERS, RULES, GROUPS = declare_exclusive("user", "token"), declare_exclusive("ha
     [
         (NO_LOGIN + TOKEN + OTHER_TOKEN, NO_LOGIN + OTHER_TOKEN, {"token[ben@pve!ci]": {"left"}}),
         (BEN + TOKEN, BEN, {"token[ben@pve!ci]": {"left", "password"}}),
-        (NO_LOGIN + TOKEN + USERS, NO_LOGIN + USERS, {"token[ben@pve!ci]": {"removes"}}),
+        (NO_LOGIN + TOKEN + USERS, NO_LOGIN + USERS, {"token[ben@pve!ci]": {"removes", "access"}}),
         (FIRST_RULE + SECOND_RULE, SECOND_RULE, {"ha.rule[first]": {"left"}}),
-        (FIRST_RULE + SECOND_RULE + RULES, SECOND_RULE + RULES, {"ha.rule[first]": {"removes"}}),
+        (FIRST_RULE + SECOND_RULE + RULES, SECOND_RULE + RULES, {"ha.rule[first]": {"removes", "guests"}}),
         (FIRST_RULE + USERS, USERS, {"ha.rule[first]": {"left"}}),
         (FIREWALL, FIREWALL.replace(', "10.9.0.0/24"', ""), {"firewall.management": {"left"}}),
         (FIREWALL, FIREWALL.replace("10.9.", "10.8."), {"firewall.management": {"firewall"}}),
         (BEN + ACL, BEN + ONE_ROLE, {"acl[1].roles": {"access"}}),
         (MEMBER + 'groups = ["ops"]\n', MEMBER, {"user[1].groups": {"left"}}),
-        (MEMBER + 'groups = ["ops"]\n' + GROUPS, MEMBER + GROUPS, {"user[1].groups": {"removes"}}),
-        (BEN, USERS, {"user[ben@pve]": {"removes"}, "exclusive.tables": {"removes"}}),
+        (MEMBER + 'groups = ["ops"]\n' + GROUPS, MEMBER + GROUPS, {"user[1].groups": {"removes", "access"}}),
+        (BEN, USERS, {"user[ben@pve]": {"removes", "access"}, "exclusive.tables": {"removes"}}),
         (USERS, BEN + USERS, {"user[ben@pve]": {"access"}}),
         (USERS, declare_exclusive("user"), {"exclusive.tables": set()}),
         (USERS, declare_exclusive("user", "token", exceptions=("user/a*",)), {"exclusive.except": set()}),
@@ -47,7 +47,7 @@ def test_risks_of_an_edit(old: str, new: str, risks: dict[str, set[str]]) -> Non
 @pytest.mark.parametrize(
     ("old_format", "old", "new", "risks"),
     [
-        (3, BEN, "", {"user[ben@pve]": {"removes"}}),
+        (3, BEN, "", {"user[ben@pve]": {"removes", "access"}}),
         (
             3,
             BEN,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib.util
+import json
 import os
 import shutil
 import subprocess
@@ -14,7 +15,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-import pvegen
+from pvegen import __version__
 
 pytestmark = pytest.mark.not_quick
 
@@ -54,7 +55,7 @@ def _build_distribution(source: Path, kind: str, out: Path) -> Path:
 def source(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Returns a copy of the repository files that the package is built from."""
     place = tmp_path_factory.mktemp("source")
-    for name in ("pyproject.toml", "README.md", "LICENSE"):
+    for name in ("pyproject.toml", "README.md", "CHANGELOG.md", "LICENSE"):
         shutil.copy(workstation.ROOT / name, place)
     for name in ("pvegen", "snippets"):
         shutil.copytree(workstation.ROOT / name, place / name, ignore=shutil.ignore_patterns("__pycache__"))
@@ -71,7 +72,7 @@ def _read_wheel(wheel: Path) -> dict[str, bytes]:
         return {name: archive.read(name) for name in archive.namelist()}
 
 
-def test_the_wheel_contains_exactly_the_code_and_the_snippets(wheel: Path) -> None:
+def test_the_wheel_contains_exactly_the_code_the_snippets_and_the_changelog(wheel: Path) -> None:
     content = _read_wheel(wheel)
     ours = {
         f"pvegen/snippets/{name}": data for name, data in workstation.read_tree(workstation.ROOT / "snippets").items()
@@ -81,8 +82,9 @@ def test_the_wheel_contains_exactly_the_code_and_the_snippets(wheel: Path) -> No
         for name, data in workstation.read_tree(workstation.ROOT / "pvegen").items()
         if "__pycache__" not in name
     }
+    ours["pvegen/CHANGELOG.md"] = (workstation.ROOT / "CHANGELOG.md").read_bytes()
     assert {name: data for name, data in content.items() if ".dist-info/" not in name} == ours
-    assert wheel.name == f"pvegen-{pvegen.__version__}-py3-none-any.whl"
+    assert wheel.name == f"pvegen-{__version__}-py3-none-any.whl"
 
 
 def test_the_source_archive_builds_the_same_wheel(source: Path, wheel: Path, tmp_path: Path) -> None:
@@ -112,6 +114,11 @@ def test_the_installed_wheel_builds_the_same_scripts_as_the_repository(wheel: Pa
         assert built.returncode == 0, built.stderr
     assert workstation.run_pvegen("build", "--no-lint", *workstation.EXAMPLES, "-o", tmp_path / "here").returncode == 0
     assert workstation.read_tree(tmp_path / "dist") == workstation.read_tree(tmp_path / "here")
+
+    manifest = tmp_path / "dist/mypve/manifest.toml"
+    manifest.write_text(manifest.read_text().replace(f'pvegen = "{__version__}"', 'pvegen = "0.12.0"'))
+    compared = _run(pvegen, "diff", "mypve.toml", "--format", "json", cwd=tmp_path, env=env)
+    assert json.loads(compared.stdout)["actions_required"][0]["version"] == "0.13.0"
 
 
 @pytest.fixture(scope="session")

@@ -106,7 +106,7 @@ def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     repository.commit()
     report = repository.pvegen("diff", "--since", "main", "--exit-code", status=EXIT_CHANGES)
     released = RELEASED_VERSIONS[LAST_RELEASE]
-    assert f"built by pvegen {released}, and this is pvegen {__version__}" in report and "CHANGELOG.md" in report
+    assert has_command_message(report, "review", "other_pvegen", version=released, this=__version__)
     assert not has_command_message(report, "review", "nothing") and "eview" not in report
     repository.pvegen("build", "--no-lint")
     repository.commit()
@@ -149,3 +149,12 @@ def test_diff_since_finds_the_build_or_says_that_it_did_not(tmp_path: Path) -> N
     assert "The shared runtime was not compared" in repository.pvegen(*since)
     for folder in ("out", "out/office"):
         repository.pvegen(*since, "--dist", folder, status=EXIT_CHANGES)
+
+
+def test_diff_since_uses_the_old_build_if_the_old_description_is_now_invalid(tmp_path: Path) -> None:
+    repository = Repository(tmp_path, CLUSTER)
+    (tmp_path / "cluster.toml").write_text(CLUSTER + "unknown_key = 1\n")
+    repository.commit()
+    (tmp_path / "cluster.toml").write_text(CLUSTER + FOURTH_NODE)
+    report = json.loads(repository.pvegen("diff", "--since", "main", "--format", "json"))
+    assert (report["old"], report["added"]) == ("main:dist/office", ["pve4"])
