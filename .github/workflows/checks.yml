@@ -35,6 +35,10 @@ jobs:
         with:
           # The compatibility tests build with earlier releases from the history.
           fetch-depth: 0
+      - if: matrix.part == 'weekly'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Run the checks
         env:
           PART: ${{ matrix.part }}

@@ -563,11 +563,9 @@ def test_a_description_missing_from_the_revision_is_reported_as_new(project: Pat
     create_repository(project)
     shown = run_diff(project, "--since", "HEAD", "--exit-code", status=4)
     assert shown.startswith("cluster.toml is new: there is no HEAD:cluster.toml.\n\n") and "PVE903" in shown
-    assert shown.endswith(
-        "pve1: new node; run its complete script. No script can remove it from the cluster again.\n"
-        "pve2: new node; run its complete script. No script can remove it from the cluster again.\n"
-        "Scripts to run, in this order: pve1.sh, pve2.sh\n"
-    )
+    assert has_command_message(shown, "review", "new_node", node="pve1")
+    assert has_command_message(shown, "review", "new_node", node="pve2")
+    assert shown.endswith("Scripts to run, in this order: pve1.sh, pve2.sh\n")
     assert run_diff(project, "--since", "HEAD", "--format", "markdown").startswith("cluster.toml is new: ")
     assert json.loads(run_diff(project, "--since", "HEAD", "--format", "json"))["added"] == ["pve1", "pve2"]
 

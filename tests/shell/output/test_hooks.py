@@ -1,4 +1,4 @@
-"""Runs the pre-commit hooks and the CI recipes of docs/workflow.md on a scratch repository."""
+"""Runs the pre-commit hooks of docs/pull-requests.md on a scratch repository, and validates the SARIF output."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 from helpers import workstation
-from helpers.ci_recipes import read_yaml_blocks
+from helpers.ci_recipes import PAGE
 from pydantic import ValidationError
 from pydantic_sarif.model import StaticAnalysisResultsFormatSarifVersion210JsonSchema as Sarif
 
@@ -29,14 +29,11 @@ class Repository:
         self.place = folder / "clone"
         tools = folder / "tools"
         tools.mkdir()
-        for name, line in {"pvegen": f'exec "{sys.executable}" -m pvegen "$@"', "pip": 'echo "$@"'}.items():
-            (tools / name).write_text(f"#!/bin/sh\n{line}\n")
-            (tools / name).chmod(0o755)
-        self.summary = folder / "summary.md"
+        (tools / "pvegen").write_text(f'#!/bin/sh\nexec "{sys.executable}" -m pvegen "$@"\n')
+        (tools / "pvegen").chmod(0o755)
         self.env = {
             **os.environ, "PATH": f"{tools}:{os.environ['PATH']}", "PYTHONPATH": str(workstation.ROOT),
-            "PRE_COMMIT_HOME": str(folder / "pre-commit"), "GITHUB_BASE_REF": "main", "PVEGEN": "pvegen",
-            "GITHUB_STEP_SUMMARY": str(self.summary), "CI_MERGE_REQUEST_TARGET_BRANCH_NAME": "main",
+            "PRE_COMMIT_HOME": str(folder / "pre-commit"),
             "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1",
             "GIT_AUTHOR_NAME": "a", "GIT_AUTHOR_EMAIL": "a@example.org",
             "GIT_COMMITTER_NAME": "a", "GIT_COMMITTER_EMAIL": "a@example.org",
@@ -49,7 +46,7 @@ class Repository:
         self.run(f"git clone -q {origin} {self.place} && cd {self.place} && git switch -q -c change", folder)
 
     def run(self, line: str, place: Path | None = None, status: int = 0) -> str:
-        """Runs a shell command as a CI runner does, and returns its output."""
+        """Runs a shell command in the clone, and returns its output."""
         done = subprocess.run(
             ["sh", "-e", "-c", line], cwd=place or self.place, env=self.env, capture_output=True, text=True, timeout=300,
         )  # fmt: skip
@@ -68,48 +65,13 @@ def repository(tmp_path: Path) -> Repository:
     return Repository(tmp_path)
 
 
-def list_recipe_commands(recipe: str) -> list[str]:
-    """Returns the commands of a recipe that always run."""
-    _, github, gitlab = read_yaml_blocks()
-    steps = [step for step in github["jobs"]["review"]["steps"] if "if" not in step]
-    return [step["run"] for step in steps if "run" in step] if recipe == "github" else gitlab["cluster"]["script"]
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("recipe", ["github", "gitlab"])
-def test_a_ci_recipe_reports_the_changes_and_a_stale_dist(repository: Repository, recipe: str) -> None:
-    repository.change("10.0.0.252/24", "10.0.0.62/24")
-    *before, last = list_recipe_commands(recipe)
-    # A colleague's later change on the target branch is no part of this request.
-    repository.run(
-        "sed -i s/10.0.0.251/10.0.0.63/ cluster.toml && git commit -qam later", repository.place.with_name("origin")
-    )
-    repository.run("git fetch -q")
-    repository.run("\n".join(before))
-    output = (repository.summary if recipe == "github" else repository.place / "review.md").read_text("utf-8")
-    assert 'node\\[pve2\\].address: "10.0.0.252/24" → "10.0.0.62/24"' in output
-    assert "10.0.0.63" not in output
-    assert last == "pvegen build --check cluster.toml"
-    assert "dist/mypve/pve2.sh: differs from what would be built now" in repository.run(last, status=4)
-    repository.run("pvegen build --no-lint")
-    repository.run(last)
-
-
-@pytest.mark.not_quick
-@pytest.mark.parametrize("recipe", ["github", "gitlab"])
-def test_a_ci_recipe_fails_on_an_invalid_description(repository: Repository, recipe: str) -> None:
-    repository.change("10.0.0.252/24", "10.0.0.252")
-    line = next(line for line in list_recipe_commands(recipe) if line.startswith("pvegen check"))
-    output = repository.run(line, status=1)
-    assert ("::error file=cluster.toml,line=28," if recipe == "github" else "error PVE211") in output
-
-
 @pytest.mark.slow
 def test_pre_commit_hooks_detect_a_stale_dist_and_an_invalid_description(repository: Repository) -> None:
     """pre-commit runs the hooks with the pvegen under test, instead of installing one."""
     subprocess.run([sys.executable, "-m", "pre_commit", "validate-manifest", str(HOOKS)], check=True)
     hooks = yaml.safe_load(HOOKS.read_text("utf-8"))
-    stated = [hook["id"] for hook in read_yaml_blocks()[0]["repos"][0]["hooks"]]
+    block = PAGE.read_text("utf-8").partition("```yaml\n")[2].partition("```")[0]
+    stated = [hook["id"] for hook in yaml.safe_load(block)["repos"][0]["hooks"]]
     assert stated == [hook["id"] for hook in hooks]
     local = [{**hook, "language": "system"} for hook in hooks]
     config = {"repos": [{"repo": "local", "hooks": local}]}

@@ -1,0 +1,25 @@
+# For GitLab: .gitlab-ci.yml
+cluster:
+  # An image with git, and Python 3.11 or later with venv.
+  image: registry.example.org/python:3.11
+  variables:
+    PVEGEN: https://files.example.org/wheels/pvegen-VERSION-py3-none-any.whl
+    FORGE: gitlab
+    GIT_DEPTH: "0"
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  script:
+    - |
+      # Only a pipeline for merged results has the first variable.
+      target=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
+      status=0
+      sh ci/review.sh "$target" cluster.toml || status=$?
+      # The job token cannot comment. COMMENT_TOKEN is optional, and a fork's pipeline does not get it.
+      if [ -n "${COMMENT_TOKEN:-}" ]; then
+        TOKEN=$COMMENT_TOKEN NUMBER=$CI_MERGE_REQUEST_IID python3 -I ci/comment.py
+      fi
+      exit "$status"
+  artifacts:
+    when: always
+    expose_as: changes
+    paths: [review.md]

@@ -1,0 +1,80 @@
+#!/bin/sh
+# Usage: sh ci/review.sh TARGET DESCRIPTION...
+# Checks a pull request against the revision TARGET, and writes its effects to review.md and to the job's log.
+# It fails unless all of dist/ is what the pinned pvegen builds from these descriptions. It contacts no node.
+#
+#   PVEGEN    the path or URL of pvegen's wheel, with its dependencies in the same folder; or git+URL@COMMIT
+#   FORGE     gitea (also for Forgejo), github or gitlab
+#   SNIPPETS  the folder for --snippets, if you use one
+#   TARGETS   the folder for --targets, if you use one
+set -eu
+
+install_pvegen() {
+    case $PVEGEN in
+        */*.whl) set -- --no-index --find-links "${PVEGEN%/*}/" ;;
+        git+*@*) set -- ;;
+        *)
+            echo 'PVEGEN must be the path or URL of a wheel, or git+URL@COMMIT.' >&2
+            return 1
+            ;;
+    esac
+    python3 -I -m venv "$work/venv"
+    "$work/venv/bin/pip" install --quiet --disable-pip-version-check "$@" "$PVEGEN"
+    PATH=$work/venv/bin:$PATH
+    pvegen --version
+}
+
+run_with_folders() {
+    pvegen "$@" ${SNIPPETS:+--snippets "$SNIPPETS"} ${TARGETS:+--targets "$TARGETS"}
+}
+
+# Fails if the pull request changes a collapsed file of a build in another folder, which nothing here would check.
+reject_other_builds() {
+    files=$(git diff --name-only --diff-filter=d "$base" -- ':(top,attr:linguist-generated gitlab-generated)' ':!dist')
+    [ -z "$files" ] && return
+    printf '%s\n' 'These built files are outside dist/, and were not checked:' "$files" >&2
+    return 1
+}
+
+# Also runs after a failure, so that no comment on an earlier commit stays in place.
+write_review() {
+    status=$?
+    {
+        if [ "$status" -ne 0 ]; then
+            printf '%s\n\n' "**The check has failed. Do not approve this commit.** The job's log has the reason."
+        fi
+        cat "$work/effects"
+    } >review.md
+    cat review.md
+    [ "$FORGE" != github ] || cat review.md >>"$GITHUB_STEP_SUMMARY"
+    [ -z "$resume" ] || echo "::$resume::"
+    rm -rf "$work"
+}
+
+target=$1
+shift
+resume=''
+work=$(mktemp -d)
+: >"$work/effects"
+rm -f review.md
+trap write_review EXIT
+
+install_pvegen
+if [ "$FORGE" = github ]; then
+    # This shows the errors beside the changed lines. The commands below fail on them.
+    pvegen check --format github ${TARGETS:+--targets "$TARGETS"} "$@" || true
+fi
+if [ "$FORGE" != gitlab ]; then
+    # The runner would take a line such as "::error::" in a description for a command.
+    resume=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+    echo "::stop-commands::$resume"
+fi
+
+base=$(git merge-base "$target" HEAD)
+base=$(git rev-parse --short "$base")
+for description; do
+    run_with_folders diff --since "$base" --format markdown "$description" >>"$work/effects"
+    echo >>"$work/effects"
+done
+run_with_folders build --check --no-others "$@"
+reject_other_builds

@@ -1,0 +1,130 @@
+"""Runs comment.py of the recipes against a mock of the forges' REST APIs. test_recipe_on_gitea.py has a real forge.
+
+The mock follows "Issue comments" in GitHub's REST API, and "Notes API" in GitLab's.
+"""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+import threading
+from collections.abc import Iterator
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import pytest
+from helpers.ci_recipes import RECIPES
+
+pytestmark = pytest.mark.not_quick
+
+MARKER = "<!-- pvegen -->\n"
+
+
+class Forge(NamedTuple):
+    """The path of the comments of pull request 7, the request that edits one, and the user of the token."""
+
+    comments: str
+    edit: str
+    login: str
+
+
+GITLAB_NOTES = "/api/v4/projects/3/merge_requests/7/notes"
+FORGES = {
+    "github": Forge("/hub/repos/a/b/issues/7/comments", "PATCH /hub/repos/a/b/issues/comments", "github-actions[bot]"),
+    "gitea": Forge("/api/v1/repos/a/b/issues/7/comments", "PATCH /api/v1/repos/a/b/issues/comments", "forgejo-actions"),
+    "gitlab": Forge(GITLAB_NOTES, f"PUT {GITLAB_NOTES}", "project_3_bot"),
+}
+
+
+class Api(HTTPServer):
+    """Lists one comment on each page. With `status`, it answers the next request with that status."""
+
+    def __init__(self, name: str, folder: Path) -> None:
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.name, self.forge, self.folder = name, FORGES[name], folder
+        self.comments: list[dict[str, Any]] = []
+        self.status = 0
+
+    def add_comment(self, login: str, body: str) -> None:
+        self.comments.append(
+            {"id": len(self.comments), "user": {"login": login}, "author": {"id": login}, "body": body}
+        )
+
+    def run_script(self, review: str) -> subprocess.CompletedProcess[str]:
+        (self.folder / "review.md").write_text(review, "utf-8")
+        url = f"http://127.0.0.1:{self.server_port}"
+        env = {"FORGE": self.name, "TOKEN": "secret", "NUMBER": "7"}
+        env |= {"GITHUB_SERVER_URL": url, "GITHUB_API_URL": f"{url}/hub", "GITHUB_REPOSITORY": "a/b"}
+        env |= {"CI_API_V4_URL": f"{url}/api/v4", "CI_MERGE_REQUEST_PROJECT_ID": "3"}
+        command = [sys.executable, "-I", RECIPES / "comment.py"]
+        return subprocess.run(command, cwd=self.folder, env=env, capture_output=True, text=True, timeout=300)
+
+    def post(self, review: str) -> list[str]:
+        """Runs the script, and returns the texts of all comments."""
+        done = self.run_script(review)
+        assert done.returncode == 0, done.stderr
+        return [comment["body"] for comment in self.comments]
+
+
+class Handler(BaseHTTPRequestHandler):
+    server: Api
+
+    def do_GET(self) -> None:
+        if self.path == "/api/v4/user":
+            self.reply({"id": self.server.forge.login})
+            return
+        assert self.path.partition("?")[0] == self.server.forge.comments
+        page = int(self.path.rpartition("&page=")[2])
+        self.reply(self.server.comments[page - 1 : page], has_next=page < len(self.server.comments))
+
+    def do_POST(self) -> None:
+        assert self.path == self.server.forge.comments
+        self.server.add_comment(self.server.forge.login, self.read_body())
+        self.reply(self.server.comments[-1])
+
+    def do_PATCH(self) -> None:
+        path, _, number = self.path.rpartition("/")
+        assert f"{self.command} {path}" == self.server.forge.edit
+        self.server.comments[int(number)]["body"] = self.read_body()
+        self.reply(self.server.comments[int(number)])
+
+    do_PUT = do_PATCH
+
+    def read_body(self) -> str:
+        return str(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["body"])
+
+    def reply(self, data: object, *, has_next: bool = False) -> None:
+        assert self.headers["Authorization"] == "Bearer secret"
+        self.send_response(self.server.status or 200)
+        self.server.status = 0
+        self.send_header("Location", self.path)
+        self.send_header("Link", '<page>; rel="next"' if has_next else '<page>; rel="first"')
+        self.end_headers()
+        self.wfile.write(json.dumps(data).encode())
+
+
+@pytest.fixture(params=FORGES)
+def api(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Api]:
+    with Api(request.param, tmp_path) as server:
+        threading.Thread(target=server.serve_forever).start()
+        yield server
+        server.shutdown()
+
+
+def test_one_comment_is_created_and_then_updated(api: Api) -> None:
+    api.add_comment("anna", MARKER + "a quotation")
+    assert api.post("first") == [MARKER + "a quotation", MARKER + "first"]
+    api.add_comment(api.forge.login, "another workflow")
+    text = '`$(false)` → "{owner}"\n\\[second\\]'
+    assert api.post(text) == [MARKER + "a quotation", MARKER + text, "another workflow"]
+    assert "Read it in the job's log" in api.post("x" * 65_537)[1]
+
+
+@pytest.mark.parametrize("status", [403, 301])
+def test_a_refusal_or_a_redirect_fails_the_step(api: Api, status: int) -> None:
+    api.status = status
+    done = api.run_script("first")
+    assert (done.returncode, api.comments) == (1, [])
+    assert f"HTTP Error {status}" in done.stderr and "secret" not in done.stderr
