@@ -184,11 +184,11 @@ RULE = '[[firewall.rule]]\ntype = "in"\naction = "DROP"\nproto = "tcp"\ndport = 
         ("", RULE.format(23), {"firewall"}),
         (RULE.format(23) + RULE.format(25), RULE.format(25) + RULE.format(23), {"firewall"}),
         (RULE.format(23) + RULE.format(25), RULE.format(25), {"left"}),
-        (RULE.format(23) + declare_exclusive("firewall"), declare_exclusive("firewall"), {"removes"}),
+        (RULE.format(23) + declare_exclusive("firewall"), declare_exclusive("firewall"), {"removes", "firewall"}),
         (ALLOW, "", {"left"}),
         ("enable = false\n", "", {"firewall_on"}),
         ("enable = true\n", "", {"left"}),
-        (ALLOW + declare_exclusive("firewall"), declare_exclusive("firewall"), {"removes"}),
+        (ALLOW + declare_exclusive("firewall"), declare_exclusive("firewall"), {"removes", "firewall"}),
     ],
 )
 def test_diff_shows_the_risk_of_a_changed_rule(old: str, new: str, risks: set[str]) -> None:

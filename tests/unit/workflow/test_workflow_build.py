@@ -54,8 +54,8 @@ def test_a_build_keeps_the_layout_of_the_previous_one(builds: list[dict[str, Any
 def test_a_build_does_not_drop_the_snippets_of_the_previous_one(
     builds: list[dict[str, Any]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    previous = SimpleNamespace(manifest=SimpleNamespace(snippets=("a.sh", "b.sh")))
-    monkeypatch.setattr(deployment, "open_built_folder", lambda _: previous)
+    previous = SimpleNamespace(snippets=["a.sh", "b.sh"])
+    monkeypatch.setattr(deployment, "read_previous_build", lambda _: previous)
     with raises_message(workflow_message("snippets_missing", folder="dist/mypve", files="a.sh, b.sh")):
         build()
     build(snippets=Path("own"))
