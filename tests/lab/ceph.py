@@ -40,7 +40,7 @@ def get_disk_path(node: str) -> str:
 
 
 class CephLab(Lab):
-    """A lab in which every node has Ceph installed and one empty disk."""
+    """A lab in which every node has Ceph installed and one disk, which is empty unless the saved state has it."""
 
     def __init__(self, text: str, manager_modules: bool = False, **options: Any) -> None:
         """With MANAGER_MODULES, the managers also run the autoscaler and create the pool .mgr."""
@@ -51,7 +51,9 @@ class CephLab(Lab):
     def install(self, name: str, **more: Any) -> Node:
         """Creates a node. A reinstalled node keeps its disk."""
         if name not in self._disks:
-            self._disks[name] = self._stack.enter_context(disks.make_disk(self.folder / f"{name}.disk"))
+            (file,) = self.list_data_disks(name)
+            saved = next(self._state[name].glob(file.name), None) if name in self._state else None
+            self._disks[name] = self._stack.enter_context(disks.make_disk(file, saved))
         node = super().install(name, **more)
         *upper, root = node.lowers
         layers = [*_install_ceph(root), root]
@@ -67,6 +69,9 @@ class CephLab(Lab):
         _link_units(adapted / "etc/systemd/system")
         node.lowers = (adapted, *upper, *layers)
         return node
+
+    def list_data_disks(self, name: str) -> list[Path]:
+        return [self.folder / f"{name}.disk"]
 
     def ceph(self, *words: str, node: str = "pve1") -> str:
         """Runs a ceph command that must succeed, and returns its output."""
@@ -161,7 +166,7 @@ def _adapt_to_loop_devices(layers: Sequence[Path], name: str, disk: disks.Disk) 
     real = next(path for layer in layers if (path := layer / "usr/sbin/ceph-volume").exists())
     files = _read_mocks("loop-disks") | {
         "/usr/sbin/ceph-volume.real": (real.read_bytes(), 0o755),
-        "/etc/lab-disk": (f"{Path(get_disk_path(name)).name} {disk.device} {disk.volume}\n".encode(), 0o644),
+        "/etc/lab-disk": (f"{Path(get_disk_path(name)).name} {' '.join(disk)}\n".encode(), 0o644),
         "/etc/lvm/lvmlocal.conf": (LVM_CONFIG.format(device=disk.device).encode(), 0o644),
     }
     if (module := layers[-1] / DISKMANAGE).exists():

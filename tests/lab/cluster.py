@@ -176,6 +176,10 @@ class Lab(Nodes):
         self._stack.callback(node.discard)
         return node
 
+    def list_data_disks(self, name: str) -> list[Path]:
+        """Returns the files with a node's data disks, which a saved state includes."""
+        return []
+
     def _render_root_account(self, name: str, root: Path) -> dict[str, tuple[bytes, int]]:
         """Returns root's key pair, and the shared root file system's /etc/shadow with root's password set."""
         lines = (root / "etc/shadow").read_text().splitlines(keepends=True)

@@ -9,26 +9,35 @@ from typing import NamedTuple
 
 SIZE = 6 << 30  # ceph-volume rejects disks below 5 GB.
 FIRST_EXTENT = 1 << 20  # LVM's default data alignment
+LUKS_HEADER = 16 << 20  # the default size for LUKS2
 
 
 class Disk(NamedTuple):
-    """Two loop devices on one file.
+    """Three loop devices on one file.
 
     device: the disk. volume: the disk from LVM's first extent on. It replaces the disk's only logical volume, because
     the machine's kernel may lack device-mapper, and because device-mapper's devices would outlive the lab.
+    payload: the volume after its LUKS header. It replaces the dm-crypt mapping, and is not encrypted.
     """
 
     device: str
     volume: str
+    payload: str
 
 
 @contextmanager
-def make_disk(file: Path) -> Iterator[Disk]:
-    """Creates an empty disk in FILE."""
+def make_disk(file: Path, saved: Path | None = None) -> Iterator[Disk]:
+    """Creates a disk in FILE. It is empty, or a copy of the file SAVED."""
     with file.open("xb") as opened:
         opened.truncate(SIZE)
-    with _attach(file, 0) as device, _attach(file, FIRST_EXTENT) as volume:
-        yield Disk(device, volume)
+    if saved:
+        subprocess.run(["cp", "--sparse=always", saved, file], check=True)
+    with (
+        _attach(file, 0) as device,
+        _attach(file, FIRST_EXTENT) as volume,
+        _attach(file, FIRST_EXTENT + LUKS_HEADER) as payload,
+    ):
+        yield Disk(device, volume, payload)
 
 
 @contextmanager

@@ -29,20 +29,22 @@ class Recipe:
 
     base: Form | None = None
     scripts: bool = True
+    lab: type[Lab] = Lab
 
 
 _RECIPES: dict[Form, Recipe] = {}
 
 
-def recipe(*, base: Form | None = None, scripts: bool = True) -> Callable[[Form], Form]:
+def recipe(*, base: Form | None = None, scripts: bool = True, lab: type[Lab] = Lab) -> Callable[[Form], Form]:
     """Decorates a form.
 
     base: the form gets running nodes in this saved state, instead of fresh ones.
     scripts: False if the form runs no node script. Its state is then reused when the scripts change.
+    lab: the class of the lab that the form gets.
     """
 
     def register(form: Form) -> Form:
-        _RECIPES[form] = Recipe(base, scripts)
+        _RECIPES[form] = Recipe(base, scripts, lab)
         return form
 
     return register
@@ -95,7 +97,7 @@ def state(text: str, form: Form = formed, names: Sequence[str] = ()) -> dict[str
     """
     needs = _RECIPES.get(form, Recipe())
     base = state(text, needs.base, names) if needs.base else {}
-    lab = Lab(text, names, state=base)
+    lab = needs.lab(text, names, state=base)
     root = real.find_root()
     # Only the names of the lab's own folders count, so that checkouts can share one lab folder through links.
     parts: list[str | bytes] = [form.__name__, text, *names, root.fingerprint if root else ""]
@@ -138,6 +140,8 @@ def _make(path: Path, lab: Lab, form: Form, base: dict[str, Path]) -> None:
                 for part in ("upper",) if base else ("upper", "own"):
                     (node.folder / part).rename(new / name / part)
                     (node.folder / part).mkdir()
+                for file in lab.list_data_disks(name):
+                    file.rename(new / name / file.name)
         (new / "made.json").write_text(json.dumps({"seconds": round(time.monotonic() - start, 1)}))
         new.rename(path)
     finally:
