@@ -57,12 +57,16 @@ def wait_for_lost_quorum(nodes: Lab, name: str) -> None:
     nodes.until(lambda: '"quorate": 0' in nodes[name].read("/etc/pve/.members"), f"{name} has lost quorum")
 
 
-def follow_change(nodes: Lab, survivor: str, output: str) -> None:
-    """Types the commands that change.sh prints, on the nodes that it names, until no step is due."""
+def follow_change(nodes: Lab, survivor: str, output: str) -> list[str]:
+    """Types the commands that change.sh prints, on the nodes that it names, until no step is due. Returns them."""
+    typed = []
     while due := re.search(r"DUE +\d+ +(\S+) +(.*)", output):
         programs = "mkdir|mv|qm|systemctl|ha-manager|pvesr|pvesh create"
         commands = re.findall(rf"(?m)(?:On (\w+): |: +|^  )(sh \S+ \d.*|(?:{programs}) .*)", output)
+        monitor_repair = output.partition("Remove them from the monitor map")[2]
+        commands += [("", command) for command in re.findall(r"(?m)^    (\S.*)", monitor_repair)]
         for name, command in commands:
+            typed.append(command)
             if "powered off" in due[2] and not name:
                 nodes[due[1]].run(command)
                 nodes[due[1]].until_down(240)
@@ -71,6 +75,7 @@ def follow_change(nodes: Lab, survivor: str, output: str) -> None:
                 run(nodes[name or due[1]], command)
         previous, output = output, run(nodes[survivor], "sh /root/change.sh")
         assert output != previous
+    return typed
 
 
 def test_the_first_node_is_replaced_with_its_guest_and_then_remains_alone(lab: MakeLab, tmp_path: Path) -> None:
