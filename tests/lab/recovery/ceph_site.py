@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from pathlib import Path
+from functools import partial
 
-from lab import ceph, states
+from lab import states
 from lab.ceph import NODES, CephLab, get_disk_path
 from lab.cluster import Lab
 from lab.descriptions import PVE, describe_cluster, description
@@ -12,25 +12,18 @@ from lab.node import Node
 
 ENCRYPTED_NODE = "pve2"
 TABLES = """
+[packages]
+install = ["ceph-volume", "ceph-mds"]
+
 [ceph]
 network = "10.0.0.0/24"
 monitors = ["pve1", "pve2", "pve3"]
 managers = ["pve3"]
-metadata_servers = ["pve2", "pve3"]
+metadata_servers = ["pve1", "pve3"]
 pools = ["guests"]
 
 [[ceph.fs]]
 name = "files"
-
-[[storage]]
-id = "tank"
-type = "dir"
-path = "/srv/tank"
-is_mountpoint = true
-content = ["backup"]
-
-[copies]
-storage = "tank"
 """
 # The kernel has no CephFS client.
 MOUNT_CEPHFS = "mkdir -p /mnt/files && ceph-fuse --client_fs files /mnt/files >&2"
@@ -63,22 +56,28 @@ def _run(node: Node, command: str) -> str:
     return node.run(command, timeout=600).check().stdout
 
 
+def _is_monitor_in_quorum(lab: CephLab, name: str) -> bool:
+    return name in (lab.read_status(name) or {}).get("quorum_names", ())
+
+
 @states.recipe(base=states.formed_by_pvecm, scripts=False, lab=CephLab)
 def with_ceph_data(lab: Lab) -> None:
-    """Sets Ceph up with pveceph, and saves the checksums of its data on pve1."""
-    assert isinstance(lab, ceph.CephLab)
+    """Sets Ceph up with pveceph, and saves the checksums of its data on pve1. No script runs."""
+    assert isinstance(lab, CephLab)
     lab.until_whole(limit=300)
     _run(lab["pve3"], "pveceph init --network 10.0.0.0/24")
     for name in reversed(NODES):
         _run(lab[name], "pveceph mon create")
-        lab.until(lambda name=name: name in (lab.read_status(name) or {}).get("quorum_names", ()), "a monitor runs", 300)
+        lab.until(partial(_is_monitor_in_quorum, lab, name), f"the monitor of {name} runs", 300)
         _run(lab[name], f"pveceph osd create {get_disk_path(name)} --encrypted {int(name == ENCRYPTED_NODE)}")
-    for name in NODES[1:]:
+    for name in ("pve3", "pve1"):
         _run(lab[name], "pveceph mds create")
     _run(lab["pve1"], "pveceph pool create guests --pg_num 8 && pveceph fs create --name files --pg_num 8")
     lab.wait_until_healthy()
     lab["pve1"].put(CHECKSUMS, _run(lab["pve1"], WRITE_DATA))
 
 
-def make_state() -> dict[str, Path]:
-    return states.state(description(PVE, len(NODES)), with_ceph_data)
+def make_lab() -> CephLab:
+    """Returns a lab with a copy of the saved cluster."""
+    text = description(PVE, len(NODES))
+    return CephLab(text, state=states.state(text, with_ceph_data), password_login=True)
