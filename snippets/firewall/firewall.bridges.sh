@@ -16,7 +16,8 @@ need_guests_not_cut_off() {
 # bridges or installed Docker.
 stop_if_guests_are_cut_off() {
     cutting_chains=$(select_bridge_verdicts cuts "$(judge_merged_bridges "$node")")
-    if [ -n "$cutting_chains" ]; then stop {{ m("bridges.cut") }} {{ m("bridges.accept_do") }} "$cutting_chains"; fi
+    if [ -z "$cutting_chains" ]; then return 0; fi
+    stop {{ m("bridges.cut") }} "$(advise_on_chains "$cutting_chains")" "$cutting_chains"
 }
 
 {!# The merge has left the records "change FILE LINE" for each difference, and "text FILE LINE" for the new content.
@@ -49,5 +50,5 @@ verify_guest_bridges() {
     dropping_chains=$(select_bridge_verdicts 'cuts|drops' "$own_verdicts")
     if [ -z "$dropping_chains" ]; then return 0; fi
     fail_or_warn health {{ fault("bridges.dropped", chains=v("$dropping_chains"), not_in_id="chains") }} '' \
-        {{ m("bridges.accept_do") }}
+        "$(advise_on_chains "$dropping_chains")"
 }

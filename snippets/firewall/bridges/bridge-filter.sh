@@ -2,11 +2,12 @@
 # Whether foreign rules, such as Docker's, drop the guests' traffic. Bridged packets meet them only with bridge
 # filtering, which the iptables firewall turns on (enable_bridge_firewall in PVE::Firewall).
 # A verdict is a line "KIND NODE: CHAIN: BRIDGES". The chain "cuts" the traffic once bridge filtering is on, "drops" it
-# already, or is "unclear". The line "unread NODE" means that the node's rules could not be read.
+# already, or is "unclear". The CHAIN "NAT for ..." stands for NAT rules that would no longer apply to the guests.
+# The line "unread NODE" means that the node's rules could not be read.
 # CHAPTER bridge-filter {{ digest }}
 
 # shellcheck disable=SC2016 # awk text
-awk_bridge_filter={{ awk("firewall/bridges/main", "firewall/bridges/rules", "firewall/bridges/iptables", "firewall/bridges/nftables") }}
+awk_bridge_filter={{ awk("firewall/bridges/main", "firewall/bridges/rules", "firewall/bridges/iptables", "firewall/bridges/nftables", "firewall/bridges/marks", "firewall/bridges/nat") }}
 {!# Other scripts have this in their network code. The chapter "firewall", which calls this one, uses it too. #!}
 {% if manager == "none" %}
 # shellcheck disable=SC2016 # awk text
@@ -18,7 +19,7 @@ need_open_bridges() {
     warn_of_bridge_verdicts "$1"
     cutting_chains=$(select_bridge_verdicts cuts "$1")
     if [ -z "$cutting_chains" ]; then return 0; fi
-    need_failed {{ fault("bridges.cut") }} {{ m("bridges.accept_do") }} '' "$cutting_chains"
+    need_failed {{ fault("bridges.cut") }} "$(advise_on_chains "$cutting_chains")" '' "$cutting_chains"
 }
 
 # need_open_bridges_for_sysctl KEY 4|6: requires that setting the key, which filters that IP version, cuts off no guest.
@@ -36,7 +37,17 @@ judge_bridges_for_join() {
     if [ "$phase" = want ]; then warn_of_bridge_verdicts "$join_verdicts"; fi
     cutting_chains=$(select_bridge_verdicts cuts "$join_verdicts")
     if [ -z "$cutting_chains" ]; then return 0; fi
-    wrong={{ m("bridges.cut_by_join", chains=v("$cutting_chains")) }} wrong_do={{ m("bridges.accept_do") }}
+    wrong={{ m("bridges.cut_by_join", chains=v("$cutting_chains")) }} wrong_do=$(advise_on_chains "$cutting_chains")
+}
+
+# advise_on_chains SUBJECTS: prints how to keep the guests online, for this output of select_bridge_verdicts.
+advise_on_chains() {
+    {
+        if printf '%s\n' "$1" | tr ';' '\n' | grep -v -F -e ': NAT for ' >/dev/null; then
+            printf '%s\n' {{ m("bridges.accept_do") }}
+        fi
+        case $1 in *': NAT for '*) printf '%s\n' {{ m("bridges.zone_do") }} ;; esac
+    } | paste -s -d ' ' -
 }
 
 # warn_of_bridge_verdicts VERDICTS: warns of the verdicts that refuse nothing.
@@ -44,6 +55,7 @@ warn_of_bridge_verdicts() {
     unclear_chains=$(select_bridge_verdicts unclear "$1")
     unread_nodes=$(select_bridge_verdicts unread "$1")
     if [ -n "$unclear_chains" ]; then note_warning {{ m("bridges.unclear", chains=v("$unclear_chains")) }}; fi
+    case $unclear_chains in *': NAT for '*) note_warning {{ m("bridges.zone_do") }} ;; esac
     if [ -n "$unread_nodes" ]; then note_warning {{ m("bridges.unread", nodes=v("$unread_nodes")) }}; fi
 }
 
@@ -99,7 +111,9 @@ print_bridge_query() {
 has() { command -v "$1" >/dev/null; }
 part() { printf '\n@ %s\n' "$1"; shift; "$@" || printf '\n@ failure\n'; }
 part links ip -d -o link show
-part ipv6-addresses ip -6 -o address show scope global
+part addresses ip -o address show scope global
+echo '@ routing'
+grep -s -H -e . /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forwarding
 echo '@ filtering'
 grep -s -H -e . /proc/sys/net/bridge/bridge-nf-call-iptables /proc/sys/net/bridge/bridge-nf-call-ip6tables
 for tool in iptables ip6tables; do

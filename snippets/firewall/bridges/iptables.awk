@@ -7,13 +7,15 @@ Source ~ /^ip6?tables/ {
     if ($1 == "-A") read_iptables_rule(add_rule(Table " " $2))
 }
 
-function read_iptables_rule(rule,    field, option, is_negated) {
+function read_iptables_rule(rule,    field, option, module, is_negated) {
     gsub(/\\./, "")
     gsub(/"[^"]*"/, "TEXT")
     for (field = 3; field <= NF; field++) {
         option = $field
         if (option == "-j" || option == "-g") break
-        if (option == "-m" || option == "--comment") field++
+        if (option == "-m") module = $(++field)
+        else if (option == "--comment") field++
+        else if (option == "--mark" && module == "mark") add_condition(rule, "mark", $(++field), is_negated)
         else if (option == "-i" || option == "-o") add_condition(rule, "interface", $(++field), is_negated)
         else if (option == "-p") add_condition(rule, "protocol", $(++field), is_negated)
         else if (option ~ /^--(ct)?state$/) add_condition(rule, "state", tolower($(++field)), is_negated)
@@ -23,6 +25,7 @@ function read_iptables_rule(rule,    field, option, is_negated) {
     }
     Rule[rule, "target"] = Table " " $(field + 1)
     Rule[rule, "action"] = get_iptables_action(option, $(field + 1))
+    if (/ -j (H?MARK|NFQUEUE|TPROXY)( |$)| --restore-mark/) add_mark_setter(rule, find_word_after($0, "--set-xmark"))
 }
 
 function get_iptables_action(option, target) {

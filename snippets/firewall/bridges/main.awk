@@ -1,5 +1,6 @@
 # Reads the output of list_guest_nics and of the program in print_bridge_query. A line "@ SOURCE" starts each part.
-# Prints "VERDICT NODE: CHAIN: BRIDGES" for each chain that may drop bridged traffic. The verdicts are:
+# Prints "VERDICT NODE: CHAIN: BRIDGES" for each chain that may drop bridged traffic, and likewise for NAT that would
+# stop working. The verdicts are:
 #   cuts     the chain drops it, and bridge filtering is still off
 #   drops    the chain drops it, and bridge filtering is on
 #   unclear  the chain may drop it, or the guests may not need it
@@ -16,7 +17,8 @@ Source == "guests" && $1 == "nic" { GuestNics[++GuestNicCount] = $0 }
 Source == "guests" && $1 == "ipv6" { UsesIpv6 = 1 }
 Source == "filtering" { IsFiltered[$0 ~ /ip6tables/ ? 6 : 4] = $0 ~ /:1$/ }
 Source == "links" { read_link($2, find_word_after($0, "master")) }
-Source == "ipv6-addresses" { HasIpv6Address[$2] = 1 }
+Source == "routing" { IsRouting[$0 ~ /ipv6/ ? 6 : 4] = $0 ~ /:1$/ }
+Source == "addresses" { add_address($2, $4) }
 
 END {
     # See get_nftables_option in PVE::Firewall.
@@ -25,11 +27,16 @@ END {
     if (HasSource["end"]) report_hooks()
 }
 
+function add_address(name, address,    version) {
+    version = is_ipv6(address) ? 6 : 4
+    Addresses[name, version] = append_word(Addresses[name, version], address)
+}
+
 function read_link(name, master) {
     sub(/[@:].*/, "", name)
     if (/\\ +bridge /) IsBridge[name] = 1
     if (/ vlan_filtering 1/) IsVlanAware[name] = 1
-    if (name !~ /^(tap|veth|fwpr|fwln)[0-9]+[ip][0-9]+$/) PortCount[master]++
+    if (name !~ /^(tap|veth|fwpr|fwln)[0-9]+[ip][0-9]+$/) HasUplink[master] = ++PortCount[master]
     if (IsBridge[name] && name ~ /^vmbr[0-9]+$/) StandardBridges[++StandardBridgeCount] = name
 }
 
@@ -39,7 +46,7 @@ function add_guest_nic(record,    fields, bridge, tag, firewall_bridge) {
     bridge = fields[2]
     tag = fields[3]
     firewall_bridge = fields[4]
-    if (HasIpv6Address[bridge]) UsesIpv6 = 1
+    if (Addresses[bridge, 6] != "") UsesIpv6 = 1
     if (firewall_bridge != "-") add_ports(firewall_bridge, 2, ALWAYS)
     if (!IsBridge[bridge]) return
     if (tag == 0) add_ports(bridge, 1, ALWAYS)
@@ -59,15 +66,17 @@ function report_hooks(    number, version) {
     # A node without guests, such as one that joins, may get them on any standard bridge.
     if (!GuestNicCount)
         for (number = 1; number <= StandardBridgeCount; number++) add_guest_nic("nic " StandardBridges[number] " 0 -")
+    judge_mark_setters()
 
     for (version = 4; version <= 6; version += 2) {
         if (!IsFiltered[version] && !has_word(Versions, version)) continue
         for (number = 1; number <= HookCount; number++)
             if (has_word(Chain[Hooks[number], "versions"], version)) report_hook(Hooks[number], version)
+        report_nat(version)
     }
 }
 
-function report_hook(chain, version,    number, bridge, dropping, names, place) {
+function report_hook(chain, version,    number, bridge, dropping, names) {
     for (number = 1; number <= BridgeCount; number++) {
         bridge = Bridges[number]
         if (PortCount[bridge] < 2) continue # its only guest is routed
@@ -79,7 +88,11 @@ function report_hook(chain, version,    number, bridge, dropping, names, place) 
     # Future guests need only one bridge. The others may be for storage or corosync.
     if (!GuestNicCount && names[NEVER] != "") return
     if (!GuestNicCount && names[MAYBE] != "") names[ALWAYS] = ""
+    print_verdicts(chain, version, names)
+}
 
+# NAMES has the bridges that lose their traffic, under ALWAYS and MAYBE.
+function print_verdicts(chain, version, names,    place) {
     place = Node ": " chain " (IPv" version "):"
     if (names[ALWAYS] != "") print (IsFiltered[version] ? "drops" : "cuts"), place, names[ALWAYS]
     if (names[MAYBE] != "") print "unclear", place, names[MAYBE]

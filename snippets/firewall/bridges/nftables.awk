@@ -6,6 +6,7 @@ Source == "nft" {
     else if (/^\tchain /) ChainName = $2
     else if (/^\t}/) ChainName = ""
     else if (ChainName != "" && TableVersions != "") read_nft_line(Table " " ChainName)
+    if (/meta mark set / && !is_saved_nft_chain()) read_nft_mark_setter(simplify_nft_rule($0))
 }
 
 function read_nft_table(family, name) {
@@ -17,11 +18,25 @@ function read_nft_table(family, name) {
     if (family == "inet" && name != "proxmox-firewall") TableVersions = "4 6"
 }
 
+# nft also lists the chains of iptables-nft, but cannot show all of their conditions.
+function is_saved_nft_chain() {
+    return (SavedTable " " ChainName, "count") in Chain
+}
+
+# The value is a constant, or the old mark combined with one, as in "meta mark & 0xff04ffff | 0x00040000".
+function read_nft_mark_setter(text,    rule, value) {
+    rule = add_rule("mark setters")
+    # In the families bridge and netdev, an interface is a bridge port.
+    if (TableVersions != "") read_nft_rule(rule, substr(text, 1, index(text, "meta mark set ") - 1))
+    sub(/.*meta mark set (meta mark (& 0x[0-9a-f]+ )?[|^] )?/, "", text)
+    value = get_first_word(text)
+    add_mark_setter(rule, value)
+}
+
 function read_nft_line(chain) {
     if ($1 != "type") {
         expand_nft_rule(chain, simplify_nft_rule($0))
-    } else if (/ hook forward / && !((SavedTable " " ChainName, "policy") in Chain)) {
-        # nft also lists the chains of iptables-nft, but cannot show all of their conditions.
+    } else if (/ hook forward / && !is_saved_nft_chain()) {
         add_hook(chain, $0 ~ /policy drop/ ? "drop" : "accept", TableVersions)
     }
 }
@@ -31,6 +46,7 @@ function simplify_nft_rule(text) {
     gsub(/(comment|prefix) "[^"]*"|counter packets [0-9]+ bytes [0-9]+/, "", text)
     gsub(/["{}]/, "", text)
     gsub(/, /, ",", text)
+    gsub(/meta mark & 0x[0-9a-f]+ == /, "meta mark ", text)
     return text
 }
 
@@ -53,6 +69,7 @@ function read_nft_rule(rule, text,    words, count, position, word, kind, is_neg
 
         # A concatenation, a mask, a map or a route lookup gives the same words another meaning.
         kind = text ~ / [.&|\/!] |map |fib / ? "unknown" : get_nft_condition_kind(word)
+        if (kind == "mark" && (words[position - 1] != "meta" || words[position + 1] == "set")) kind = "unknown"
         if (kind != "unknown") {
             is_negated = words[position + 1] == "!="
             position += 1 + is_negated
@@ -70,6 +87,7 @@ function get_nft_condition_kind(word) {
     if (word ~ /^[io]if(name)?$/) return "interface"
     if (word == "state" || word == "status") return "state"
     if (word ~ /^(l4proto|protocol|nexthdr)$/) return "protocol"
+    if (word == "mark") return "mark"
     return word == "nfproto" ? "version" : "unknown"
 }
 

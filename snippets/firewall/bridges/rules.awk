@@ -1,5 +1,5 @@
 # Foreign rules, and their effect on a new TCP or UDP connection between two ports of a bridge. The forward hook sees
-# the bridge as both interfaces (br_nf_forward_ip in the kernel). Addresses, ports and marks are unknown.
+# the bridge as both interfaces (br_nf_forward_ip in the kernel). Addresses and ports are unknown.
 #   Chain[TABLE " " NAME, FIELD]  policy: accept or drop, for a chain at the forward hook; versions: its IP versions;
 #                                 count: the number of its rules; a number: the RULE at that position
 #   Hooks[NUMBER]                 the chains at the forward hook. Each of them must accept a packet
@@ -36,6 +36,7 @@ function add_condition(rule, kind, values, is_negated,    number) {
 function match_value(kind, value, bridge, version) {
     if (value ~ /^@/) return MAYBE # a named set
     if (kind == "bridged") return ALWAYS
+    if (kind == "mark") return match_mark(value)
     if (kind == "version") return value == "ipv" version ? ALWAYS : NEVER
     if (kind == "protocol" && value ~ /icmp/) return NEVER
     if (kind == "state" && value == "new") return ALWAYS

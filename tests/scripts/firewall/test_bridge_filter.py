@@ -42,6 +42,31 @@ iptables -A ufw-before-forward -m conntrack --ctstate RELATED,ESTABLISHED -j ACC
 iptables -A ufw-before-forward -p icmp --icmp-type echo-request -j ACCEPT
 iptables -A FORWARD -i tun+ -m comment --comment 'a "b" -j ACCEPT' -j ACCEPT
 """
+TAILSCALE = """iptables -N ts-forward
+iptables -I FORWARD -j ts-forward
+iptables -A ts-forward -i tailscale0 -j MARK --set-xmark 0x40000/0xff0000
+iptables -A ts-forward -m mark --mark 0x40000/0xff0000 -j ACCEPT
+"""
+NFT_TAILSCALE = (
+    "iifname tailscale0 meta mark set meta mark & 0xff00ffff ^ 0x40000; meta mark & 0xff0000 == 0x40000 accept"
+)
+# Guest 103 has firewall=1, and reaches guest 102 through NAT.
+NAT_GUEST = """set -e
+rm /etc/pve/lxc/*.conf
+echo net0: name=eth0,bridge=vmbr6,firewall=1 >/etc/pve/lxc/103.conf
+echo 1 >/proc/sys/net/ipv4/ip_forward
+echo 2 >/proc/sys/net/ipv4/conf/all/rp_filter
+for bridge in vmbr6 fwbr103i0; do ip link add $bridge up type bridge; done
+ip address add 10.5.0.251/24 dev vmbr5
+ip address add 10.6.0.1/24 dev vmbr6
+ip link add fwln103i0 up master fwbr103i0 type veth peer name fwpr103p0
+ip link set fwpr103p0 up master vmbr6
+ip netns add 103
+ip link add veth103i0 up master fwbr103i0 type veth peer name eth0 netns 103
+nsenter --net=/run/netns/103 sh -c "ip link set eth0 up
+    ip address add 10.6.0.103/24 dev eth0
+    ip route add default via 10.6.0.1"
+"""
 
 
 def format_nft(rules: str, policy: str = "drop", flags: str = "") -> str:
@@ -59,6 +84,8 @@ RULE_SETS = {
     "exception for another bridge": (DOCKER_RULES + EXCEPTION.replace("vmbr5", "vmbr55"), "4"),
     "exception for routed traffic": (DOCKER_RULES + "iptables -A FORWARD -i vmbr5 ! -o vmbr5 -j ACCEPT", "4"),
     "ufw": (UFW, "4"),
+    "Docker and Tailscale": (DOCKER_RULES + TAILSCALE, "4"),
+    "nftables and Tailscale": (format_nft(NFT_TAILSCALE), "46"),
     "final REJECT": ("iptables -A FORWARD -j REJECT", "4"),
     "mangle table": ("iptables -t mangle -P FORWARD DROP", "4"),
     "nftables": (format_nft("ct state vmap { established : accept, invalid : drop }"), "46"),
@@ -82,9 +109,9 @@ def box() -> Iterator[Sandbox]:
         yield node
 
 
-def can_connect(box: Sandbox, address: str, seconds: float) -> bool:
+def can_connect(box: Sandbox, address: str, seconds: float, guest: int = 101) -> bool:
     program = f'exit !IO::Socket::IP->new(PeerHost => "{address}", PeerPort => 80, Timeout => {seconds})'
-    return box.run(["nsenter", "--net=/run/netns/101", "perl", "-MIO::Socket::IP", "-e", program]).status == 0
+    return box.run(["nsenter", f"--net=/run/netns/{guest}", "perl", "-MIO::Socket::IP", "-e", program]).status == 0
 
 
 def test_exactly_the_rule_sets_that_block_a_connection_cut_off_the_guests(box: Sandbox) -> None:
@@ -101,6 +128,25 @@ def test_exactly_the_rule_sets_that_block_a_connection_cut_off_the_guests(box: S
         for version, address in addresses.items():
             is_open = version not in cut_versions
             assert can_connect(box, address, 30 if is_open else 0.3) == is_open, (name, version)
+
+
+def test_manual_nat_is_cut_off_until_it_has_the_advised_rule(box: Sandbox) -> None:
+    box.run(NAT_GUEST).check()
+    in_nft = "chain out { type nat hook postrouting priority 100; ip saddr 10.6.0.0/24 oifname vmbr5 masquerade; }"
+    for nat in (
+        "iptables -t nat -A POSTROUTING -s 10.6.0.0/24 -o vmbr5 -j MASQUERADE",
+        f"nft 'table ip site {{ {in_nft}; }}'",
+    ):
+        set_bridge_filtering(box, 0)
+        box.run(f"nft flush ruleset && {nat}").check()
+        assert box.run("sh /root/judge.sh").stdout.startswith("cuts "), nat
+        assert can_connect(box, "10.5.0.102", 30, guest=103), nat
+
+        set_bridge_filtering(box, 1)
+        assert not can_connect(box, "10.5.0.102", 0.3, guest=103), nat
+        box.run("iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1").check()
+        assert box.run("sh /root/judge.sh").stdout == "", nat
+        assert can_connect(box, "10.5.0.102", 30, guest=103), nat
 
 
 def test_a_join_to_an_enabled_firewall_is_refused_before_any_change() -> None:

@@ -16,7 +16,8 @@ from scripts import support
 
 pytestmark = pytest.mark.not_quick
 
-PROGRAM = ("shared/words", *(f"firewall/bridges/{name}" for name in ("main", "rules", "iptables", "nftables")))
+PARTS = ("main", "rules", "iptables", "nftables", "marks", "nat")
+PROGRAM = ("shared/words", "shared/addresses", *(f"firewall/bridges/{name}" for name in PARTS))
 # vmbr1 is VLAN-aware, vmbr2 has no physical port, and vmbr3 belongs to Open vSwitch.
 LINKS = r"""2: eno1: <UP> master vmbr0 \    bridge_slave state forwarding
 3: eno2: <UP> master vmbr1 \    bridge_slave state forwarding
@@ -88,7 +89,7 @@ def format_nft(rule: str, table: str = "ip site") -> str:
     ("parts", "verdict"),
     [
         (f"@ ip6tables\n{DROP}", "unclear vmbr0"),
-        (f"@ ipv6-addresses\n4: vmbr0 inet6 fd00::1/64\n@ ip6tables\n{DROP}", "cuts vmbr0"),
+        (f"@ addresses\n4: vmbr0 inet6 fd00::1/64\n@ ip6tables\n{DROP}", "cuts vmbr0"),
         (f"@ filtering\nbridge-nf-call-iptables:1\nbridge-nf-call-ip6tables:0\n\n@ iptables\n{DROP}", "drops vmbr0"),
         (f"@ iptables\n{DROP}-A FORWARD -j NFQUEUE --queue-num 0", "unclear vmbr0"),
         (f"@ iptables\n{DROP}-A FORWARD -i vmbr0\n-A FORWARD -j PVEFW-FORWARD", "cuts vmbr0"),
@@ -102,6 +103,86 @@ def format_nft(rule: str, table: str = "ip site") -> str:
 )
 def test_only_a_certain_loss_cuts_off_the_guests(parts: str, verdict: str) -> None:
     assert judge_text(parts) == verdict
+
+
+SET_MARK = "-A FORWARD -i tailscale0 -j MARK --set-xmark 0x40000/0xff0000\n"
+BY_MARK = f"@ iptables\n{DROP}-A FORWARD -m mark --mark 0x40000/0xff0000 -j ACCEPT\n"
+NFT_MARK = (
+    'iifname "{}" counter packets 0 bytes 0 meta mark set meta mark & 0xff04ffff | 0x00040000\n'
+    "\t\tmeta mark & 0x00ff0000 == 0x00040000 counter packets 0 bytes 0 accept"
+)
+MANGLE = f"{BY_MARK}{SET_MARK}*mangle\n-A PREROUTING"
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_an_accept_by_mark_counts_only_if_the_guests_can_get_that_mark(awk: str) -> None:
+    table = {
+        BY_MARK + SET_MARK: "cuts vmbr0",
+        format_nft(NFT_MARK.format("tailscale0*")): "cuts vmbr0",
+        f"{MANGLE} -j MARK --set-xmark 0x80000000/0x80000000": "cuts vmbr0",
+        f"{MANGLE} -m conntrack --ctstate RELATED,ESTABLISHED -j CONNMARK --restore-mark": "cuts vmbr0",
+        BY_MARK: "unclear vmbr0",
+        BY_MARK.replace("-m mark", "-m connmark") + SET_MARK: "unclear vmbr0",
+        BY_MARK.replace("0x40000/", "0x0/") + SET_MARK: "unclear vmbr0",
+        format_nft(NFT_MARK.format("vmbr0")): "unclear vmbr0",
+        f"{MANGLE} -i vmbr0 -j MARK --set-xmark 0x40000/0xff0000": "unclear vmbr0",
+        f"{MANGLE} -j CONNMARK --restore-mark": "unclear vmbr0",
+        BY_MARK + SET_MARK + format_nft('iifname "eno1" meta mark set 0x00040000', "bridge site"): "unclear vmbr0",
+        BY_MARK.replace("--mark", "! --mark") + SET_MARK: "",
+    }
+    assert {rules: judge_text(rules, awk) for rules in table} == table
+
+
+NAT = "*nat\n-A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE\n"
+ZONE = "*raw\n-A PREROUTING -i fwbr+ -j CT --zone 1\n"
+NFT_NAT = '@ nft\ntable ip site {\n\tchain out {\n\t\tip saddr 10.10.10.0/24 oifname "vmbr0" masquerade\n\t}\n}\n'
+ROUTER = """@ addresses
+4: vmbr0 inet 10.0.0.1/24
+6: vmbr2 inet 10.10.10.1/24
+6: vmbr2 inet6 fd10::1/64
+@ routing
+/proc/sys/net/ipv4/ip_forward:1
+/proc/sys/net/ipv6/conf/all/forwarding:1
+@ iptables
+"""
+
+
+def judge_nat(rules: str, awk: str, nic: str = "vmbr2 0 fwbr100i0") -> str:
+    text = f"@ guests\nnic {nic}\n@ links\n{LINKS}{ROUTER}{rules}\n@ end\n"
+    return summarize(run_awk(PROGRAM, stdin=text, awk=awk, variables={"Node": "pve1", "Versions": "4 6"}))
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_nat_needs_a_conntrack_zone_for_nics_with_a_firewall(awk: str) -> None:
+    table = {
+        NAT: "cuts vmbr2",
+        NFT_NAT: "cuts vmbr2",
+        NAT.replace("-o vmbr0", "! -d 10.10.10.0/24"): "cuts vmbr2",
+        NAT.replace("-j MASQUERADE", '-m comment --comment "a b" -j SNAT --to-source 10.0.0.1'): "cuts vmbr2",
+        f"{ZONE}@ ip6tables\n{NAT.replace('10.10.10.0/24', 'fd10::/64')}": "cuts vmbr2",
+        f"{NAT}@ filtering\nbridge-nf-call-iptables:1": "drops vmbr2",
+        NAT.replace("-s 10.10.10.0/24 ", ""): "unclear vmbr2",
+        NAT.replace("-j", "-p tcp --dport 25 -j"): "unclear vmbr2",
+        NAT + ZONE: "",
+        NFT_NAT.replace("masquerade", 'masquerade\n\t\tiifname "fwbr*" ct zone set 1'): "",
+        NAT.replace("10.10.10.0/24", "172.17.0.0/16"): "",
+        NAT.replace("-s 10.10.10.0/24 -o vmbr0", "-m mark --mark 0x40000/0xff0000"): "",
+        f"{NAT}@ routing\n/proc/sys/net/ipv4/ip_forward:0": "",
+    }
+    assert {rules: judge_nat(rules, awk) for rules in table} == table
+    assert judge_nat(NAT, awk, "vmbr2 0 -") == judge_nat(NAT, awk, "vmbr0 0 fwbr100i0") == ""
+    assert judge_nat(NAT.replace("10.10.10.", "10.0.0."), awk, "vmbr0 0 fwbr100i0") == "unclear vmbr0"
+
+
+@pytest.mark.parametrize(("rules", "advice"), [(NAT, ["zone_do"]), (NAT + DROP, ["accept_do", "zone_do"])])
+def test_the_refusal_prints_the_fix_for_each_cause(shell: ShellRunner, rules: str, advice: list[str]) -> None:
+    shell.write("/root/rules", rules)
+    shell.write(GUEST, "net0: bridge=vmbr2,firewall=1\n")
+    shell.write("/proc/sys/net/ipv4/ip_forward", "1\n")
+    shell.mock("ip", "case $* in *link*) cat /root/links ;; *) echo '6: vmbr2 inet 10.10.10.1/24' ;; esac")
+    output = run_on_member(shell, "phase=need; want_firewall 1").output
+    assert has_failure(output, "bridges.cut")
+    assert [key for key in ("accept_do", "zone_do") if has_script_message(output, f"bridges.{key}")] == advice
 
 
 class Match(NamedTuple):

@@ -62,7 +62,7 @@ PROGRAMS = {
     "bridge-filter": (
         "shared/words",
         "shared/addresses",
-        *(f"firewall/bridges/{name}" for name in ("main", "rules", "iptables", "nftables")),
+        *(f"firewall/bridges/{name}" for name in ("main", "rules", "iptables", "nftables", "marks", "nat")),
     ),
     "firewall-loaded": ("firewall/loaded",),
     "local-network": ("shared/words", "shared/addresses", "firewall/local_network"),
