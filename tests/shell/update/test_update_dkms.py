@@ -21,6 +21,9 @@ DRIVER = {
     f"/lib/modules/{RUNNING}/updates/dkms/fast-nic.ko": "",
 }
 NEW_BUILD = {f"/lib/modules/{NEWEST}/updates/dkms/fast-nic.ko.xz": ""}
+OWN_MODULE = {f"/lib/modules/{NEWEST}/kernel/drivers/fast_nic.ko": ""}
+BUILT_IN = {f"/lib/modules/{NEWEST}/modules.builtin": "kernel/fast-nic.ko\n"}
+TAINT = "/sys/module/fast_nic/taint"
 IDLE_NODE = """
 source_dir='' major=9
 get_major_version() { say "$major"; }
@@ -48,6 +51,14 @@ FAULTY_NODES = {
     "built but not installed": {**DRIVER, f"{TREE}/{NEWEST}/x86_64/module/fast-nic.ko": ""},
     "module with a longer name": {**DRIVER, f"/lib/modules/{NEWEST}/kernel/fast-nic2.ko": ""},
     "disabled module file": {**DRIVER, f"/lib/modules/{NEWEST}/kernel/fast-nic.ko.bak": ""},
+    "own module of the same name": {**DRIVER, **OWN_MODULE, TAINT: "OE\n"},
+    "own module, and an unknown origin of the loaded one": {**DRIVER, **OWN_MODULE},
+    "own module, and a build that is not installed": {
+        **DRIVER,
+        **OWN_MODULE,
+        f"{TREE}/{NEWEST}/x86_64/module/fast-nic.ko": "",
+    },
+    "built-in module of the same name": {**DRIVER, **BUILT_IN, TAINT: "O\n"},
     "pinned kernel": {**DRIVER, **NEW_BUILD, PIN: OLDER},
     "pin for the next boot": {**DRIVER, PIN: RUNNING, NEXT_BOOT_PIN: NEWEST},
     "other destination": {f"{TREE}/{RUNNING}/x86_64/module/fast-nic.ko.zst": ""},
@@ -65,12 +76,23 @@ def test_a_missing_module_stops_the_reboot(tmp_path: Path, name: str) -> None:
     assert (result.status, node.list_calls("systemctl")) == (78, [])
     assert "DKMS modules: fast_nic\n" in result.stdout
     assert "unpin" not in result.output
+    assert ("lack features: fast_nic\n" in result.stdout) == name.startswith(("own module", "built-in module"))
 
 
 HEALTHY_NODES = {
     "installed for the next kernel": {**DRIVER, **NEW_BUILD},
-    "shipped with the next kernel": {**DRIVER, f"/lib/modules/{NEWEST}/kernel/drivers/fast_nic.ko": ""},
-    "built into the next kernel": {**DRIVER, f"/lib/modules/{NEWEST}/modules.builtin": "kernel/fast-nic.ko\n"},
+    "installed beside an own module": {**DRIVER, **OWN_MODULE, **NEW_BUILD, TAINT: "OE\n"},
+    "installed in place of an own module": {
+        **DRIVER,
+        **OWN_MODULE,
+        f"/var/lib/dkms/vendor/kernel-{NEWEST}-x86_64/module/fast-nic.ko": "",
+    },
+    "own module is in use already": {**DRIVER, **OWN_MODULE, TAINT: "\n"},
+    "own module is in use, and will be built in": {**DRIVER, **BUILT_IN, TAINT: "E\n"},
+    "ZFS of the next kernel": {
+        f"/lib/modules/{RUNNING}/updates/dkms/zcommon.ko": "",
+        f"/lib/modules/{NEWEST}/zfs/zcommon.ko": "",
+    },
     "not loaded": {f"{TREE}/{RUNNING}/x86_64/module/fast.ko": ""},
     "running kernel is pinned": {**DRIVER, PIN: RUNNING},
     "running kernel boots once more": {**DRIVER, PIN: NEWEST, NEXT_BOOT_PIN: RUNNING},
