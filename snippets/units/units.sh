@@ -116,6 +116,8 @@ need_service_change() {
     esac
     if [ -n "$needed_unit" ] && [ "$2" = running ]; then
         refuse_service {{ fault("service.conflicts", unit=v("$1"), needed=v("$needed_unit")) }} {{ m("service.remove_do") }}
+    elif [ "${needed_unit%.service}" = proxmox-firewall ]; then
+        refuse_service {{ fault("service.nftables", unit=v("$1")) }} {{ m("service.nftables_do", node=v("$node")) }}
     elif [ -n "$needed_unit" ]; then
         refuse_service {{ fault("service.needed", unit=v("$1"), needed=v("$needed_unit")) }} {{ m("service.remove_do") }}
     elif [ -n "$unit_id" ] && [ "${unit_id%.service}" != "$1" ]; then
