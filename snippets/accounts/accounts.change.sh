@@ -9,9 +9,9 @@ create_account() {
     run "account/$new_account" useradd "$@" "$new_account"
 }
 
-# open_account NAME DATE: gives a closed account this expiry date. One that we have closed was open when we found it.
+# open_account NAME DATE: gives a closed account this expiry date.
 open_account() {
-    if read_saved_expiry "$1" >/dev/null; then record_entry "$1" found; else record_entry "$1" expired; fi
+    if was_found_open "$1"; then record_entry "$1" found; else record_entry "$1" expired; fi
     run "account/$1" usermod -e "$2" "$1" || return 1
     forget_expiry "$1"
 }

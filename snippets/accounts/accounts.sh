@@ -97,6 +97,12 @@ read_saved_expiry() {
     esac
 }
 
+# was_found_open NAME: returns whether we have closed the account, and it was open before our first change.
+was_found_open() {
+    awk -v name="$1" '$1 == name && $3 != "ours" { is_found = 1 } END { exit !is_found }' \
+        "$(existing "$state_dir/expiries")"
+}
+
 # describe_open_account NAME DATE: describes the new expiry date, for a plan.
 describe_open_account() {
     describe_call run usermod -e "$2" "$1"

@@ -79,6 +79,13 @@ CHANGES = {
         calls=["usermod -e 1970-01-03 anna"],
         store={"expiries": "anna 2\n", "entries": "accounts anna found\n"},
     ),
+    "a created account gets its date back, and a rollback would close it": Case(
+        WANT_ANNA,
+        given={**EXPIRED, f"{STORE}/expiries": "anna 9 ours\n"},
+        calls=["usermod -e 1970-01-10 anna"],
+        changes={"/etc/shadow": "anna:*::::::1970-01-10:\n"},
+        store={"expiries": "", "entries": "accounts anna expired\n"},
+    ),
     "opening is planned": Case("call=check; want_account_open anna", 0, "account.open", given=EXPIRED),
     "manual expiry date": Case(WANT_ANNA, 0, "account.expired_do", given=PAST_DATE),
     "aging": Case(WANT_ANNA, given={**RECORDED, **AGING}, calls=["chage -M -1 anna"]),
@@ -132,6 +139,16 @@ UNDOS = {
         given={**ADMINISTRATOR, **LINGERING},
     ),
     "the date is saved": Case(CLOSE, given=PAST_DATE, calls=[EXPIRE], changes=CLOSED, store={"expiries": "anna 9\n"}),
+    "the date of a created account is saved": Case(
+        CLOSE, given={**RECORDED, **PAST_DATE}, calls=[EXPIRE], changes=CLOSED, store={"expiries": "anna 9 ours\n"}
+    ),
+    "a rollback saves the date of an opened account": Case(
+        ROLL_BACK,
+        given={**WAS_EXPIRED, "/etc/shadow": "anna:*::::::99999:\n"},
+        calls=[EXPIRE],
+        changes=EXPIRED,
+        store={"expiries": "anna 99999 ours\n"},
+    ),
     "closed": Case(CLOSE, given=CLOSED),
     "own account": Case(f"{OWN_LOGIN}; {CLOSE}", 1, "login.account"),
     "usermod fails": Case(CLOSE, 1, "run.hand_failed", given=ADMINISTRATOR, fails="usermod", calls=[EXPIRE]),
