@@ -6,6 +6,22 @@
     "reboot": when the change takes effect. $own_now is the present address of the node's name. print_broken_references
     prints "PLACE: LINE", where PLACE is a file or a label, such as "in force" for a rule in the kernel. #!}
 
+# need_readable_network: requires that the commands work from which the other requirements learn what is in use. After
+# a failure they would find nothing.
+need_readable_network() {
+    need_network_query ip -d -o link show &&
+        need_network_query ip -o address show &&
+        need_network_query ip -o -4 route show table all &&
+        need_network_query ss -a -n -t -u -w
+}
+
+# need_network_query COMMAND...: requires that the command succeeds, and returns whether it does.
+need_network_query() {
+    if query_error=$("$@" 2>&1 >/dev/null); then return 0; fi
+    need_failed {{ fault("net.unreadable", command=v("$*")) }} {{ m("net.unreadable_do") }} '' "$query_error"
+    return 1
+}
+
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
 need_nothing_lost() {

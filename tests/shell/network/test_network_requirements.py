@@ -35,6 +35,13 @@ REQUIREMENTS = {
     switch_network""": [
         ("", ""),
         (RIVAL, "net.rivals"),
+        ("ip() { [ \"$*\" != '-d -o link show' ]; }", "net.unreadable"),
+        ("ip() { [ \"$*\" != '-o address show' ]; }", "net.unreadable"),
+        ("ip() { [ \"$*\" != '-o -4 route show table all' ]; }", "net.unreadable"),
+        ("fails ss", "net.unreadable"),
+        ("fails ip; prints list_missing_network_state", ""),
+        ("ip() { case $* in *-6*) false ;; esac; } # IPv6 is disabled", ""),
+        ("ss() { echo 'Cannot open netlink socket' >&2; } # it reads /proc instead", ""),
         (f"{RIVAL}; prints list_missing_network_state", ""),
         (f"{RIVAL}; prints list_missing_network_state; touched=network", "net.rivals"),
         ("prints what_boots 'ip link set eth0 master br9'", "net.dormant"),
