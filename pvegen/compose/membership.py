@@ -45,6 +45,7 @@ def plan_ssh_trust(view: View, target: Target, node: NodeView) -> Step:
         "trust": view.description.ssh.trust,
         "joins": bool(node.member),  # when it creates a cluster, pvecm generates root's key itself
         "user_keys": "".join(user_keys),
+        "key_owners": [other.name for other in others if other.node.ssh_user_key],
         "host_keys": "".join(host_keys),
         "missing": " ".join(lacking_keys),
     }

@@ -11,7 +11,7 @@ step_trust() {
 {% endif %}
 {% if user_keys %}
     # Adds these keys to /root/.ssh/authorized_keys, or to /etc/pve/priv/authorized_keys if it is a link to that.
-    want_authorized_keys {{ user_keys | heredoc }}
+    want_authorized_keys {{ key_owners }} {{ user_keys | heredoc }}
 {% endif %}
 {% if host_keys %}
     want_block /root/.ssh/known_hosts keys last {{ host_keys | heredoc }}

@@ -151,7 +151,8 @@ class Node(Table):
     )
     ssh_user_key: str | None = declare_toml_key(
         kinds.SSH_PUBLIC_KEY,
-        'Public key of root on this node; `sh <node>.sh keys` prints it. Needed if `ssh.trust` is "keys".',
+        'Public key of root on this node; `sh <node>.sh keys` prints it. Needed if `ssh.trust` is "keys". '
+        "A member's key that was deleted from the cluster is authorized again only if that node still has it.",
         applied_to="`/root/.ssh/authorized_keys` of the other nodes",
         example='"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo root@pve1"',
         default=None,

@@ -85,6 +85,27 @@ def test_the_present_keys_survive_each_failure_to_add_one(shell: ShellRunner) ->
     assert_node_outcomes(shell, command, table, setup=setup, afterwards=f"trace $(cut -d ' ' -f 2 {keys})")
 
 
+def test_a_deleted_key_of_a_member_returns_only_if_that_member_still_has_it(shell: ShellRunner) -> None:
+    keys = "/etc/pve/priv/authorized_keys"
+    shell.write(keys, "ssh-rsa other_key\n")
+    setup = f"mkdir .ssh; ln -s {keys} .ssh/; member_nodes='pve1 pve2'\n{MEMBER}{succeeding('is_up')}"
+    setup += printing("ssh_to", "ssh-rsa new_key root@pve2")
+    added = Outcome(0, "other_key old_key")
+    table = {
+        "phase=need": Outcome(78, "other_key", "ssh.key_replaced"),
+        "": Outcome(0, "other_key"),
+        failing("ssh_to"): Outcome(0, "other_key", "ssh.key_unconfirmed"),
+        failing("is_up"): Outcome(0, "other_key", "ssh.key_unconfirmed"),
+        f"{failing('ssh_to')}phase=need": Outcome(0, "other_key"),
+        printing("ssh_to", "ssh-rsa old_key another comment"): added,
+        "member_nodes='pve1 pve3'": added,
+        failing("is_member"): added,
+        f"phase=need; echo ssh-rsa old_key >>{keys}": added,
+    }
+    command = "want_authorized_keys pve3 pve2 <<END\nssh-rsa other_key\nssh-rsa old_key\nEND\n:"
+    assert_node_outcomes(shell, command, table, setup=setup, afterwards=f"trace $(cut -d ' ' -f 2 {keys})")
+
+
 def test_a_private_key_is_never_replaced_or_left_without_its_public_key(shell: ShellRunner) -> None:
     shell.mock("ssh-keygen", 'for file do :; done; echo new_key | tee "$file" >"$file.pub"; exit "${keygen_status:-0}"')
     private_key = "mkdir .ssh; echo old_key >.ssh/id_rsa"
