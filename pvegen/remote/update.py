@@ -50,19 +50,20 @@ def prepare_update(cluster: Cluster, arguments: Sequence[str]) -> UpdateRun:
     return run
 
 
-def create_update_run(cluster: Cluster, arguments: Sequence[str]) -> UpdateRun:
+def create_update_run(cluster: Cluster, arguments: Sequence[str], *, with_node_scripts: bool = True) -> UpdateRun:
     """Read update.sh. Raises UserError if the build has none."""
     script = cluster.folder / UPDATE
     if not script.is_file():
         raise run_error("no_update", cluster=cluster.name)
-    return UpdateRun(f"update-{os.urandom(8).hex()}", script.read_bytes(), arguments)
+    return UpdateRun(f"update-{os.urandom(8).hex()}", script.read_bytes(), arguments, with_node_scripts)
 
 
 def upload_scripts(nodes: Sequence[Node], run: UpdateRun) -> None:
-    """Copy update.sh and its own script to each node."""
+    """Copy update.sh to each node, and the node's own script if the run needs it."""
     for node in nodes:
         node.upload(SCRIPT_PATH, run.script)
-        node.upload_script()
+        if run.with_node_scripts:
+            node.upload_script()
 
 
 def run_due_actions(nodes: Sequence[Node], run: UpdateRun, printer: UpdatePrinter) -> int:

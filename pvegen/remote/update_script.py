@@ -25,11 +25,13 @@ class UpdateRun(NamedTuple):
     """The values that all calls of update.sh in one `pvegen update` share.
 
     `script` is the content of update.sh. `arguments` follow the action, such as the folder of an update medium.
+    `with_node_scripts` says whether the run also replaces each node's own script in /root.
     """
 
     id: str
     script: bytes
     arguments: Sequence[str]
+    with_node_scripts: bool = True
 
 
 class Outcome(NamedTuple):
@@ -56,7 +58,10 @@ def run_update_script(node: Node, run: UpdateRun, action: str, printer: UpdatePr
     Raises UserError if another run has replaced the scripts.
     """
     arguments = [SCRIPT_PATH, *([action] if action else []), *run.arguments]
-    checksums = format_checksums({SCRIPT_PATH: run.script, node.script_path: node.script})
+    uploads = {SCRIPT_PATH: run.script}
+    if run.with_node_scripts:
+        uploads[node.script_path] = node.script
+    checksums = format_checksums(uploads)
     process = node.ssh.start(
         build_remote_command("uploads", "update", arguments=arguments, id=run.id, checksums=checksums)
     )

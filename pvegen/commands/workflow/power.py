@@ -6,6 +6,8 @@ way to continue, and "refusal" the reason why nothing was changed. "done" names 
 - guests: all guests are off.
 - detach: the rest of the work continues even if this ssh connection ends.
 - stop: the nodes are powering off.
+
+Only update.sh is uploaded. The description may be a draft, so the nodes keep their own scripts.
 """
 
 from __future__ import annotations
@@ -78,7 +80,7 @@ class PowerProgress(UpdatePrinter):
 
 def stop_nodes(cluster: Cluster, advice: WorkflowAdvice, name: str | None) -> Outcome:
     """Power off the node with this name, or with None all nodes. Raises UserError if there is no login."""
-    run = create_update_run(cluster, ["--all"] if name is None else ["--node", name])
+    run = create_update_run(cluster, ["--all"] if name is None else ["--node", name], with_node_scripts=False)
     nodes = cluster.nodes if name is None else cluster.select_nodes([name])
     failure = _run_action(nodes, run, PowerProgress("stop", advice))
     if failure:
@@ -90,7 +92,7 @@ def stop_nodes(cluster: Cluster, advice: WorkflowAdvice, name: str | None) -> Ou
 
 def start_nodes(cluster: Cluster, advice: WorkflowAdvice, *, force: bool) -> Outcome | None:
     """End a stop, and return None if that has succeeded. Raises UserError if there is no login."""
-    run = create_update_run(cluster, ["--force"] if force else [])
+    run = create_update_run(cluster, ["--force"] if force else [], with_node_scripts=False)
     wait_for_any_node(cluster.nodes)
     return _run_action(cluster.nodes, run, PowerProgress("start", advice))
 

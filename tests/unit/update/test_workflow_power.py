@@ -65,6 +65,12 @@ def test_start_waits_for_the_first_node_that_boots(cluster: Any, monkeypatch: py
     assert [call.arguments[1:] for call in last.list_calls("update")] == [["start", "--force"]]
 
 
+def test_stop_and_start_leave_the_nodes_own_scripts_unchanged(cluster: Any) -> None:
+    stop_nodes(cluster, WorkflowAdvice(), None)
+    start_nodes(cluster, WorkflowAdvice(), force=False)
+    assert [list(node.ssh.list_uploads()) for node in cluster.nodes] == [["/root/update.sh"]] * 3
+
+
 def test_only_the_console_command_is_not_converted() -> None:
     advice = WorkflowAdvice(request=Request("site.toml"))
     assert advice.convert("sh update.sh start --force") == "pvegen start site.toml --force"
