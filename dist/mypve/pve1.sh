@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7d6efe6c2996cc003f011a12800683435b183fcea815f3bf9c247cb0f088d821'
+digest='fe11ae8f3b46d6a1770c16cd0b598f8528b2b6b3d4bcc48e4fffb6c7cec8d061'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3922,7 +3922,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet d5480a498731be1ea777cb5ad0720ad210bef7876d0d0a708ef05dfa2eb37067
+# RUNTIME 0.14.0 etcnet a1b98ff3f76081f96c1c86ce88de6e3165a83d9e9a635ce827a0abdd4a849025
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11499,6 +11499,22 @@ plan_network_commands() {
 # these as NIC:HEIR, and "new_network addresses" prints OLD=NEW for each replaced address. $network_state has the
 # described network as "ip" commands, and $network_lacks those that are not in effect.
 
+# need_readable_network: requires that the commands work from which the other requirements learn what is in use. After
+# a failure they would find nothing.
+need_readable_network() {
+    need_network_query ip -d -o link show &&
+        need_network_query ip -o address show &&
+        need_network_query ip -o -4 route show table all &&
+        need_network_query ss -a -n -t -u -w
+}
+
+# need_network_query COMMAND...: requires that the command succeeds, and returns whether it does.
+need_network_query() {
+    if query_error=$("$@" 2>&1 >/dev/null); then return 0; fi
+    need_failed --fault "net.unreadable|command=$*" "cannot tell what this network change would break, because this command fails: $*" 'Run the command to see its error. It belongs to the package iproute2.' '' "$query_error"
+    return 1
+}
+
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
 need_nothing_lost() {
@@ -12960,6 +12976,7 @@ need_switchable_network() {
     if does_running_network_differ; then provide network "$step"; fi
     need_ports_stay
     if does_network_differ; then
+        need_readable_network
         need_nothing_lost
         need_safe_network_change
     fi

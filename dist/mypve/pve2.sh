@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='428415ecbf1cdc17930dd901d7afd912f39eae2007b5134e5319f66a1e6ee400'
+digest='462232d6e78f08a75f9d15a3e9e957c7a3a7f927f784846de520d1cd7561d85d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -750,14 +750,16 @@ print_backup_failure() {
 # Whether foreign rules, such as Docker's, drop the guests' traffic. Bridged packets meet them only with bridge
 # filtering, which the iptables firewall turns on (enable_bridge_firewall in PVE::Firewall).
 # A verdict is a line "KIND NODE: CHAIN: BRIDGES". The chain "cuts" the traffic once bridge filtering is on, "drops" it
-# already, or is "unclear". The line "unread NODE" means that the node's rules could not be read.
-# CHAPTER bridge-filter ed88ddba25b7d46d9a80451cfa649d1e11f8902643be3c5347446bf9f7a4c384
+# already, or is "unclear". The CHAIN "NAT for ..." stands for NAT rules that would no longer apply to the guests.
+# The line "unread NODE" means that the node's rules could not be read.
+# CHAPTER bridge-filter a54fd56fa01250feb6b614b2246d5bc2da830a6a7ed5e3c677145ced6419e120
 
 # shellcheck disable=SC2016 # awk text
 awk_bridge_filter='
 # --- firewall/bridges/main.awk
 # Reads the output of list_guest_nics and of the program in print_bridge_query. A line "@ SOURCE" starts each part.
-# Prints "VERDICT NODE: CHAIN: BRIDGES" for each chain that may drop bridged traffic. The verdicts are:
+# Prints "VERDICT NODE: CHAIN: BRIDGES" for each chain that may drop bridged traffic, and likewise for NAT that would
+# stop working. The verdicts are:
 #   cuts     the chain drops it, and bridge filtering is still off
 #   drops    the chain drops it, and bridge filtering is on
 #   unclear  the chain may drop it, or the guests may not need it
@@ -774,7 +776,8 @@ Source == "guests" && $1 == "nic" { GuestNics[++GuestNicCount] = $0 }
 Source == "guests" && $1 == "ipv6" { UsesIpv6 = 1 }
 Source == "filtering" { IsFiltered[$0 ~ /ip6tables/ ? 6 : 4] = $0 ~ /:1$/ }
 Source == "links" { read_link($2, find_word_after($0, "master")) }
-Source == "ipv6-addresses" { HasIpv6Address[$2] = 1 }
+Source == "routing" { IsRouting[$0 ~ /ipv6/ ? 6 : 4] = $0 ~ /:1$/ }
+Source == "addresses" { add_address($2, $4) }
 
 END {
     # See get_nftables_option in PVE::Firewall.
@@ -783,11 +786,16 @@ END {
     if (HasSource["end"]) report_hooks()
 }
 
+function add_address(name, address,    version) {
+    version = is_ipv6(address) ? 6 : 4
+    Addresses[name, version] = append_word(Addresses[name, version], address)
+}
+
 function read_link(name, master) {
     sub(/[@:].*/, "", name)
     if (/\\ +bridge /) IsBridge[name] = 1
     if (/ vlan_filtering 1/) IsVlanAware[name] = 1
-    if (name !~ /^(tap|veth|fwpr|fwln)[0-9]+[ip][0-9]+$/) PortCount[master]++
+    if (name !~ /^(tap|veth|fwpr|fwln)[0-9]+[ip][0-9]+$/) HasUplink[master] = ++PortCount[master]
     if (IsBridge[name] && name ~ /^vmbr[0-9]+$/) StandardBridges[++StandardBridgeCount] = name
 }
 
@@ -797,7 +805,7 @@ function add_guest_nic(record,    fields, bridge, tag, firewall_bridge) {
     bridge = fields[2]
     tag = fields[3]
     firewall_bridge = fields[4]
-    if (HasIpv6Address[bridge]) UsesIpv6 = 1
+    if (Addresses[bridge, 6] != "") UsesIpv6 = 1
     if (firewall_bridge != "-") add_ports(firewall_bridge, 2, ALWAYS)
     if (!IsBridge[bridge]) return
     if (tag == 0) add_ports(bridge, 1, ALWAYS)
@@ -817,15 +825,17 @@ function report_hooks(    number, version) {
     # A node without guests, such as one that joins, may get them on any standard bridge.
     if (!GuestNicCount)
         for (number = 1; number <= StandardBridgeCount; number++) add_guest_nic("nic " StandardBridges[number] " 0 -")
+    judge_mark_setters()
 
     for (version = 4; version <= 6; version += 2) {
         if (!IsFiltered[version] && !has_word(Versions, version)) continue
         for (number = 1; number <= HookCount; number++)
             if (has_word(Chain[Hooks[number], "versions"], version)) report_hook(Hooks[number], version)
+        report_nat(version)
     }
 }
 
-function report_hook(chain, version,    number, bridge, dropping, names, place) {
+function report_hook(chain, version,    number, bridge, dropping, names) {
     for (number = 1; number <= BridgeCount; number++) {
         bridge = Bridges[number]
         if (PortCount[bridge] < 2) continue # its only guest is routed
@@ -837,7 +847,11 @@ function report_hook(chain, version,    number, bridge, dropping, names, place) 
     # Future guests need only one bridge. The others may be for storage or corosync.
     if (!GuestNicCount && names[NEVER] != "") return
     if (!GuestNicCount && names[MAYBE] != "") names[ALWAYS] = ""
+    print_verdicts(chain, version, names)
+}
 
+# NAMES has the bridges that lose their traffic, under ALWAYS and MAYBE.
+function print_verdicts(chain, version, names,    place) {
     place = Node ": " chain " (IPv" version "):"
     if (names[ALWAYS] != "") print (IsFiltered[version] ? "drops" : "cuts"), place, names[ALWAYS]
     if (names[MAYBE] != "") print "unclear", place, names[MAYBE]
@@ -845,7 +859,7 @@ function report_hook(chain, version,    number, bridge, dropping, names, place) 
 
 # --- firewall/bridges/rules.awk
 # Foreign rules, and their effect on a new TCP or UDP connection between two ports of a bridge. The forward hook sees
-# the bridge as both interfaces (br_nf_forward_ip in the kernel). Addresses, ports and marks are unknown.
+# the bridge as both interfaces (br_nf_forward_ip in the kernel). Addresses and ports are unknown.
 #   Chain[TABLE " " NAME, FIELD]  policy: accept or drop, for a chain at the forward hook; versions: its IP versions;
 #                                 count: the number of its rules; a number: the RULE at that position
 #   Hooks[NUMBER]                 the chains at the forward hook. Each of them must accept a packet
@@ -882,6 +896,7 @@ function add_condition(rule, kind, values, is_negated,    number) {
 function match_value(kind, value, bridge, version) {
     if (value ~ /^@/) return MAYBE # a named set
     if (kind == "bridged") return ALWAYS
+    if (kind == "mark") return match_mark(value)
     if (kind == "version") return value == "ipv" version ? ALWAYS : NEVER
     if (kind == "protocol" && value ~ /icmp/) return NEVER
     if (kind == "state" && value == "new") return ALWAYS
@@ -949,13 +964,15 @@ Source ~ /^ip6?tables/ {
     if ($1 == "-A") read_iptables_rule(add_rule(Table " " $2))
 }
 
-function read_iptables_rule(rule,    field, option, is_negated) {
+function read_iptables_rule(rule,    field, option, module, is_negated) {
     gsub(/\\./, "")
     gsub(/"[^"]*"/, "TEXT")
     for (field = 3; field <= NF; field++) {
         option = $field
         if (option == "-j" || option == "-g") break
-        if (option == "-m" || option == "--comment") field++
+        if (option == "-m") module = $(++field)
+        else if (option == "--comment") field++
+        else if (option == "--mark" && module == "mark") add_condition(rule, "mark", $(++field), is_negated)
         else if (option == "-i" || option == "-o") add_condition(rule, "interface", $(++field), is_negated)
         else if (option == "-p") add_condition(rule, "protocol", $(++field), is_negated)
         else if (option ~ /^--(ct)?state$/) add_condition(rule, "state", tolower($(++field)), is_negated)
@@ -965,6 +982,7 @@ function read_iptables_rule(rule,    field, option, is_negated) {
     }
     Rule[rule, "target"] = Table " " $(field + 1)
     Rule[rule, "action"] = get_iptables_action(option, $(field + 1))
+    if (/ -j (H?MARK|NFQUEUE|TPROXY)( |$)| --restore-mark/) add_mark_setter(rule, find_word_after($0, "--set-xmark"))
 }
 
 function get_iptables_action(option, target) {
@@ -986,6 +1004,7 @@ Source == "nft" {
     else if (/^\tchain /) ChainName = $2
     else if (/^\t}/) ChainName = ""
     else if (ChainName != "" && TableVersions != "") read_nft_line(Table " " ChainName)
+    if (/meta mark set / && !is_saved_nft_chain()) read_nft_mark_setter(simplify_nft_rule($0))
 }
 
 function read_nft_table(family, name) {
@@ -997,11 +1016,25 @@ function read_nft_table(family, name) {
     if (family == "inet" && name != "proxmox-firewall") TableVersions = "4 6"
 }
 
+# nft also lists the chains of iptables-nft, but cannot show all of their conditions.
+function is_saved_nft_chain() {
+    return (SavedTable " " ChainName, "count") in Chain
+}
+
+# The value is a constant, or the old mark combined with one, as in "meta mark & 0xff04ffff | 0x00040000".
+function read_nft_mark_setter(text,    rule, value) {
+    rule = add_rule("mark setters")
+    # In the families bridge and netdev, an interface is a bridge port.
+    if (TableVersions != "") read_nft_rule(rule, substr(text, 1, index(text, "meta mark set ") - 1))
+    sub(/.*meta mark set (meta mark (& 0x[0-9a-f]+ )?[|^] )?/, "", text)
+    value = get_first_word(text)
+    add_mark_setter(rule, value)
+}
+
 function read_nft_line(chain) {
     if ($1 != "type") {
         expand_nft_rule(chain, simplify_nft_rule($0))
-    } else if (/ hook forward / && !((SavedTable " " ChainName, "policy") in Chain)) {
-        # nft also lists the chains of iptables-nft, but cannot show all of their conditions.
+    } else if (/ hook forward / && !is_saved_nft_chain()) {
         add_hook(chain, $0 ~ /policy drop/ ? "drop" : "accept", TableVersions)
     }
 }
@@ -1011,6 +1044,7 @@ function simplify_nft_rule(text) {
     gsub(/(comment|prefix) "[^"]*"|counter packets [0-9]+ bytes [0-9]+/, "", text)
     gsub(/["{}]/, "", text)
     gsub(/, /, ",", text)
+    gsub(/meta mark & 0x[0-9a-f]+ == /, "meta mark ", text)
     return text
 }
 
@@ -1033,6 +1067,7 @@ function read_nft_rule(rule, text,    words, count, position, word, kind, is_neg
 
         # A concatenation, a mask, a map or a route lookup gives the same words another meaning.
         kind = text ~ / [.&|\/!] |map |fib / ? "unknown" : get_nft_condition_kind(word)
+        if (kind == "mark" && (words[position - 1] != "meta" || words[position + 1] == "set")) kind = "unknown"
         if (kind != "unknown") {
             is_negated = words[position + 1] == "!="
             position += 1 + is_negated
@@ -1050,6 +1085,7 @@ function get_nft_condition_kind(word) {
     if (word ~ /^[io]if(name)?$/) return "interface"
     if (word == "state" || word == "status") return "state"
     if (word ~ /^(l4proto|protocol|nexthdr)$/) return "protocol"
+    if (word == "mark") return "mark"
     return word == "nfproto" ? "version" : "unknown"
 }
 
@@ -1058,6 +1094,129 @@ function get_nft_action(word) {
     if (word == "reject") return "drop"
     return word ~ /^(vmap|queue|xt)$/ ? "unknown" : ""
 }
+
+# --- firewall/bridges/marks.awk
+# Packet marks. A rule that tests a mark cannot match if no rule that sets one of its bits matches guest traffic.
+# A mark that no known rule sets stays unknown, because ebtables or tc may set it.
+#   MarkSetters[NUMBER]  the rules that set a mark; Rule[RULE, "mark"] has its bits, and "reaches_guests" the result
+
+# VALUE is "0xHEX[/MASK]". Anything else, such as a copy of the connection'\''s mark, can set any bit.
+function add_mark_setter(rule, value) {
+    MarkSetters[++MarkSetterCount] = rule
+    Rule[rule, "mark"] = format_mark_bits(value ~ /^0x/ ? value : "0xffffffff")
+    Rule[rule, "reaches_guests"] = 1
+}
+
+function format_mark_bits(value) {
+    sub(/\/.*/, "", value)
+    return format_binary(parse_hex(substr(value, 3)), 32)
+}
+
+# A packet keeps its mark from one bridge to the next, so each guest bridge counts.
+function judge_mark_setters(    setter, rule, number, may_match) {
+    for (setter = 1; setter <= MarkSetterCount; setter++) {
+        rule = MarkSetters[setter]
+        may_match = 0
+        for (number = 1; number <= BridgeCount; number++)
+            if (match_rule(rule, Bridges[number], 4) || match_rule(rule, Bridges[number], 6)) may_match = 1
+        Rule[rule, "reaches_guests"] = may_match
+    }
+}
+
+# Returns NEVER or MAYBE.
+function match_mark(value,    setter, rule, is_set_elsewhere) {
+    if (value !~ /^0x[0-9a-f]+(\/|$)/) return MAYBE
+    for (setter = 1; setter <= MarkSetterCount; setter++) {
+        rule = MarkSetters[setter]
+        if (!share_bit(Rule[rule, "mark"], format_mark_bits(value))) continue
+        if (Rule[rule, "reaches_guests"]) return MAYBE
+        is_set_elsewhere = 1
+    }
+    return is_set_elsewhere ? NEVER : MAYBE
+}
+
+function share_bit(bits, other_bits,    position) {
+    for (position = 1; position <= 32; position++)
+        if (substr(bits, position, 1) substr(other_bits, position, 1) == "11") return 1
+    return 0
+}
+
+# --- firewall/bridges/nat.awk
+# Source NAT for guests whose NIC has firewall=1. With bridge filtering, conntrack first sees their connections on the
+# NIC'\''s own bridge, and decides against NAT there, unless that bridge has its own conntrack zone (Proxmox VE manual,
+# "Masquerading (NAT) with iptables").
+#   Nat[NUMBER, FIELD]  source: a network, or nothing for any; version: the IP version;
+#                       is_general: whether it applies to all connections that leave the source network
+
+# iptables.awk has removed the comments.
+Source ~ /^ip6?tables/ && $1 == "-A" {
+    if (/ -j CT .*--zone/ || / -i fwbr.* -j (CT --notrack|NOTRACK)/) HasZoneRule[Source ~ /^ip6/ ? 6 : 4] = 1
+    if (/ -j (MASQUERADE|SNAT)( |$)/ && !/ ! -s /) read_iptables_nat($0)
+}
+
+Source == "nft" && ChainName != "" && TableVersions != "" && !is_saved_nft_chain() {
+    read_nft_nat(" " squeeze_spaces(simplify_nft_rule($0)) " ")
+}
+
+function read_iptables_nat(text,    source) {
+    source = find_word_after(text, "-s")
+    sub(/ -j .*/, "", text)
+    gsub(/ -s [^ ]+| ! -d [^ ]+|( !)? -o [^ ]+| -m comment --comment [^ ]+/, "", text)
+    add_nat(source, Source ~ /^ip6/ ? 6 : 4, text == "-A POSTROUTING")
+}
+
+function read_nft_nat(text,    source, version) {
+    if (text ~ / zone set | fwbr.* notrack /)
+        for (version = 4; version <= 6; version += 2)
+            if (has_word(TableVersions, version)) HasZoneRule[version] = 1
+    if (text ~ / status / || !sub(/ (masquerade|snat) .*/, "", text)) return
+
+    source = find_word_after(text, "saddr")
+    gsub(/ ip6? saddr [^ ]+| ip6? daddr != [^ ]+| oif(name)?( !=)? [^ ]+/, "", text)
+    add_nat(source, is_ipv6(source) || TableVersions == "6" ? 6 : 4, text == "")
+}
+
+function add_nat(source, version, is_general) {
+    Nat[++NatCount, "source"] = source
+    Nat[NatCount, "version"] = version
+    Nat[NatCount, "is_general"] = is_general
+}
+
+# Returns whether the guests on this bridge depend on NAT: NEVER, MAYBE or ALWAYS. NETWORKS are the node'\''s addresses
+# there. Guests on a bridge with an uplink may use another router.
+function judge_nat(bridge, networks, version,    is_isolated, number, source, result) {
+    is_isolated = IsBridge[bridge] && !HasUplink[bridge]
+    result = NEVER
+    for (number = 1; number <= NatCount; number++) {
+        if (Nat[number, "version"] != version) continue
+        source = Nat[number, "source"]
+        if (source == "") {
+            if (is_isolated && Nat[number, "is_general"]) result = MAYBE
+        } else if (overlaps_any(source, networks)) {
+            if (is_isolated && Nat[number, "is_general"]) return ALWAYS
+            result = MAYBE
+        }
+    }
+    return result
+}
+
+function overlaps_any(source, networks,    list, number) {
+    for (number = split(networks, list, " "); number > 0; number--)
+        if (is_in_network(source, list[number]) || is_in_network(list[number], source)) return 1
+    return 0
+}
+
+function report_nat(version,    number, fields, gateway, dependence, names) {
+    if (HasZoneRule[version] || !IsRouting[version]) return
+    for (number = 1; number <= GuestNicCount; number++) {
+        split(GuestNics[number], fields, " ") # "nic BRIDGE TAG FIREWALL-BRIDGE"
+        gateway = fields[3] == 0 ? fields[2] : fields[2] "." fields[3]
+        if (fields[4] == "-" || Addresses[gateway, version] == "") continue
+        dependence = judge_nat(fields[2], Addresses[gateway, version], version)
+        if (!has_word(names[dependence], gateway)) names[dependence] = append_word(names[dependence], gateway)
+    }
+    print_verdicts("NAT for NICs with firewall=1", version, names)
+}
 '
 
 # need_open_bridges VERDICTS: requires that this output of judge_guest_bridges shows no guests that would be cut off.
@@ -1065,7 +1224,7 @@ need_open_bridges() {
     warn_of_bridge_verdicts "$1"
     cutting_chains=$(select_bridge_verdicts cuts "$1")
     if [ -z "$cutting_chains" ]; then return 0; fi
-    need_failed --fault 'bridges.cut' 'this change turns on bridge filtering, and a foreign FORWARD chain would then cut off the guests' 'Accept each listed bridge in that chain, and make the rule persistent. With Docker, use the listed program as in: iptables -I DOCKER-USER -i vmbr0 -o vmbr0 -j ACCEPT. Such a rule for fwbr+ (NICs with firewall=1) can bypass the guests'\'' own firewalls; set the chain'\''s policy to ACCEPT instead.' '' "$cutting_chains"
+    need_failed --fault 'bridges.cut' 'this change turns on bridge filtering, and foreign FORWARD or NAT rules would then cut off the guests' "$(advise_on_chains "$cutting_chains")" '' "$cutting_chains"
 }
 
 # need_open_bridges_for_sysctl KEY 4|6: requires that setting the key, which filters that IP version, cuts off no guest.
@@ -1083,14 +1242,25 @@ judge_bridges_for_join() {
     if [ "$phase" = want ]; then warn_of_bridge_verdicts "$join_verdicts"; fi
     cutting_chains=$(select_bridge_verdicts cuts "$join_verdicts")
     if [ -z "$cutting_chains" ]; then return 0; fi
-    wrong="the cluster's firewall turns on bridge filtering, and a foreign FORWARD chain would then cut off this node's guests: $cutting_chains" wrong_do='Accept each listed bridge in that chain, and make the rule persistent. With Docker, use the listed program as in: iptables -I DOCKER-USER -i vmbr0 -o vmbr0 -j ACCEPT. Such a rule for fwbr+ (NICs with firewall=1) can bypass the guests'\'' own firewalls; set the chain'\''s policy to ACCEPT instead.'
+    wrong="the cluster's firewall turns on bridge filtering, and foreign FORWARD or NAT rules would then cut off this node's guests: $cutting_chains" wrong_do=$(advise_on_chains "$cutting_chains")
+}
+
+# advise_on_chains SUBJECTS: prints how to keep the guests online, for this output of select_bridge_verdicts.
+advise_on_chains() {
+    {
+        if printf '%s\n' "$1" | tr ';' '\n' | grep -v -F -e ': NAT for ' >/dev/null; then
+            printf '%s\n' 'Accept each listed bridge in that chain, and make the rule persistent. With Docker, use the listed program as in: iptables -I DOCKER-USER -i vmbr0 -o vmbr0 -j ACCEPT. Such a rule for fwbr+ (NICs with firewall=1) can bypass the guests'\'' own firewalls; set the chain'\''s policy to ACCEPT instead.'
+        fi
+        case $1 in *': NAT for '*) printf '%s\n' 'NAT needs its own conntrack zone for NICs with firewall=1. Add this rule on the listed node, and make it persistent: iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1. For IPv6, use ip6tables.' ;; esac
+    } | paste -s -d ' ' -
 }
 
 # warn_of_bridge_verdicts VERDICTS: warns of the verdicts that refuse nothing.
 warn_of_bridge_verdicts() {
     unclear_chains=$(select_bridge_verdicts unclear "$1")
     unread_nodes=$(select_bridge_verdicts unread "$1")
-    if [ -n "$unclear_chains" ]; then note_warning "with bridge filtering, foreign FORWARD rules may drop traffic of these guest bridges: $unclear_chains"; fi
+    if [ -n "$unclear_chains" ]; then note_warning "with bridge filtering, foreign FORWARD or NAT rules may cut off guests on these bridges: $unclear_chains"; fi
+    case $unclear_chains in *': NAT for '*) note_warning 'NAT needs its own conntrack zone for NICs with firewall=1. Add this rule on the listed node, and make it persistent: iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1. For IPv6, use ip6tables.' ;; esac
     if [ -n "$unread_nodes" ]; then note_warning "cannot read the FORWARD rules of these nodes, so test the network of their guests: $unread_nodes"; fi
 }
 
@@ -1144,7 +1314,9 @@ print_bridge_query() {
 has() { command -v "$1" >/dev/null; }
 part() { printf '\n@ %s\n' "$1"; shift; "$@" || printf '\n@ failure\n'; }
 part links ip -d -o link show
-part ipv6-addresses ip -6 -o address show scope global
+part addresses ip -o address show scope global
+echo '@ routing'
+grep -s -H -e . /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forwarding
 echo '@ filtering'
 grep -s -H -e . /proc/sys/net/bridge/bridge-nf-call-iptables /proc/sys/net/bridge/bridge-nf-call-ip6tables
 for tool in iptables ip6tables; do
@@ -5167,7 +5339,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet d5480a498731be1ea777cb5ad0720ad210bef7876d0d0a708ef05dfa2eb37067
+# RUNTIME 0.14.0 etcnet a1b98ff3f76081f96c1c86ce88de6e3165a83d9e9a635ce827a0abdd4a849025
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12744,6 +12916,22 @@ plan_network_commands() {
 # these as NIC:HEIR, and "new_network addresses" prints OLD=NEW for each replaced address. $network_state has the
 # described network as "ip" commands, and $network_lacks those that are not in effect.
 
+# need_readable_network: requires that the commands work from which the other requirements learn what is in use. After
+# a failure they would find nothing.
+need_readable_network() {
+    need_network_query ip -d -o link show &&
+        need_network_query ip -o address show &&
+        need_network_query ip -o -4 route show table all &&
+        need_network_query ss -a -n -t -u -w
+}
+
+# need_network_query COMMAND...: requires that the command succeeds, and returns whether it does.
+need_network_query() {
+    if query_error=$("$@" 2>&1 >/dev/null); then return 0; fi
+    need_failed --fault "net.unreadable|command=$*" "cannot tell what this network change would break, because this command fails: $*" 'Run the command to see its error. It belongs to the package iproute2.' '' "$query_error"
+    return 1
+}
+
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
 need_nothing_lost() {
@@ -14205,6 +14393,7 @@ need_switchable_network() {
     if does_running_network_differ; then provide network "$step"; fi
     need_ports_stay
     if does_network_differ; then
+        need_readable_network
         need_nothing_lost
         need_safe_network_change
     fi

@@ -3894,6 +3894,8 @@ list_dkms_warnings() (
     say "Warning: the next kernel, $release, lacks these loaded DKMS modules: $missing_modules"
     {
         say "Their devices may not work after the boot. If one is a NIC, $here may be unreachable."
+        list_kernel_modules "$release" | grep -x -F -e "$(list_missing_dkms_modules "$release")" | sort -u |
+            join_lines ', ' | sed 's/^/The kernel has its own version of these, which may lack features: /'
         advise_dkms_build "$release"
         advise_keeping_kernel
     } | sed 's/^/  /'
@@ -3904,7 +3906,10 @@ list_missing_dkms_modules() (
     release=$1
     needed_modules=$(list_loaded_dkms_modules)
     [ -n "$release" ] && [ -n "$needed_modules" ] || return 0
-    present_modules=$(list_kernel_modules "$release" | grep -x -F -e "$needed_modules")
+    present_modules=$({
+        list_installed_builds "$release"
+        list_kernel_modules "$release" | grep -x -F -e "$needed_modules" | filter_replaceable_modules
+    } | grep -x -F -e "$needed_modules")
     list_missing_words "$needed_modules" "$present_modules"
 )
 
@@ -3933,9 +3938,28 @@ list_kernel_modules() (
         find "$module_dir/"
         cat "$module_dir/modules.builtin"
     } 2>/dev/null | extract_module_names | tr - _
+)
+
+# list_installed_builds RELEASE: prints the modules that were added to this kernel. DKMS may also install among the
+# kernel's own, and then its link kernel-RELEASE-ARCHITECTURE shows that (do_install in dkms).
+list_installed_builds() (
+    module_dir=/lib/modules/$1
+    find "$module_dir/updates" "$module_dir/extra" /var/lib/dkms/*/"kernel-$1"-*/module 2>/dev/null |
+        extract_module_names | tr - _
     # DKMS can rename a module's file (DEST_MODULE_NAME), as it does for Debian's nvidia-current.ko.
     dkms_dir=$module_dir/updates/dkms
     modinfo -F name "$dkms_dir"/*.ko "$dkms_dir"/*.ko.[gx]z "$dkms_dir"/*.ko.zst 2>/dev/null
+)
+
+# filter_replaceable_modules <NAMES: prints those for which a kernel's own module of the same name is enough: ZFS, and
+# modules that are loaded from the kernel's own tree already. Any other has the taint O (show_taint in the kernel).
+filter_replaceable_modules() (
+    while read -r module; do
+        case $module in
+            zfs | spl | icp | zavl | zcommon | zlua | znvpair | zunicode | zzstd) say "$module" ;;
+            *) taint=$(cat "/sys/module/$module/taint" 2>/dev/null) && [ "${taint#*O}" = "$taint" ] && say "$module" ;;
+        esac
+    done
 )
 
 # extract_module_names <PATHS: the suffixes are those of set_module_suffix in dkms.

@@ -22,6 +22,7 @@ need_switchable_network() {
     if does_running_network_differ; then provide network "$step"; fi
     need_ports_stay
     if does_network_differ; then
+        need_readable_network
         need_nothing_lost
         need_safe_network_change
     fi

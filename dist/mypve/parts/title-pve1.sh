@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7d6efe6c2996cc003f011a12800683435b183fcea815f3bf9c247cb0f088d821'
+digest='fe11ae8f3b46d6a1770c16cd0b598f8528b2b6b3d4bcc48e4fffb6c7cec8d061'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,8 +1,7 @@
 # close_account NAME: expires the account, which ends all logins (a locked password would still allow keys), and takes
 # its sudo rule, sudo groups, lingering and keys. The caller reports keys that cannot be removed.
 close_account() {
-    save_expiry "$1"
-    run "account/$1" usermod -e 1 "$1" || return 1
+    expire_account "$1" || return 1
     rm -f "$(get_sudo_file "$1")" || return 1
     for left_group in $(list_sudo_groups "$1"); do
         run "account/$1" gpasswd -d "$1" "$left_group" || return 1
@@ -13,15 +12,25 @@ close_account() {
     return 0
 }
 
-# save_expiry NAME: keeps the expiry date of an account that we did not create, until the account is described again.
+# expire_account NAME: gives the account the expiry day 1, and keeps its earlier date.
+expire_account() {
+    save_expiry "$1"
+    run "account/$1" usermod -e 1 "$1"
+}
+
+# save_expiry NAME: keeps the account's expiry date until the account is described again. "ours" marks an account that
+# we have created or opened, which a rollback must close again.
 save_expiry() {
     expiry_day=$(get_account_field shadow "$1" 8)
     if [ "$expiry_day" = 1 ]; then return 0; fi # already closed
     forget_expiry "$1"
-    case $(read_entry "$1") in '' | found) add_line expiries "$1 $expiry_day" ;; esac
+    case $(read_entry "$1") in
+        '' | found) add_line expiries "$1 $expiry_day" ;;
+        *) if [ -n "$expiry_day" ]; then add_line expiries "$1 $expiry_day ours"; fi ;;
+    esac
 }
 
-# forget_expiry NAME: removes the account from the store's list "expiries", whose lines are "NAME [DAY]".
+# forget_expiry NAME: removes the account from the store's list "expiries", whose lines are "NAME [DAY [ours]]".
 forget_expiry() {
     remove_lines expiries "$1 "
 }

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 04eb6dc8c3245c7b545e26c76bfedf62ab3d73a06e723d037f7af163d5f2a6e3
+# HANDS c7b47d525409b48840a5d2956f935fc54c2f76d4541062b836a30cfcf12ccb5b
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -77,7 +77,12 @@ finish_account_undo() {
 want_account_expired() {
     if is_account_expired "$1"; then return 0; fi
     if is_login_account "$1"; then spare_revocation "$1" 'expire again' || return 1; fi
-    differs "account/$1" 'expire again' '' run "account/$1" usermod -e 1 "$1"
+    differs "account/$1" 'expire again' '' expire_account "$1"
+}
+
+# describe_expire_account NAME: describes the expiry, for a plan.
+describe_expire_account() {
+    describe_call run usermod -e 1 "$1"
 }
 
 # spare_revocation NAME CHANGE: reports that the administrator's own account keeps some access, and fails.

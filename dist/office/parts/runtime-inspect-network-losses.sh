@@ -3,6 +3,22 @@
 # these as NIC:HEIR, and "new_network addresses" prints OLD=NEW for each replaced address. $network_state has the
 # described network as "ip" commands, and $network_lacks those that are not in effect.
 
+# need_readable_network: requires that the commands work from which the other requirements learn what is in use. After
+# a failure they would find nothing.
+need_readable_network() {
+    need_network_query ip -d -o link show &&
+        need_network_query ip -o address show &&
+        need_network_query ip -o -4 route show table all &&
+        need_network_query ss -a -n -t -u -w
+}
+
+# need_network_query COMMAND...: requires that the command succeeds, and returns whether it does.
+need_network_query() {
+    if query_error=$("$@" 2>&1 >/dev/null); then return 0; fi
+    need_failed --fault "net.unreadable|command=$*" "cannot tell what this network change would break, because this command fails: $*" 'Run the command to see its error. It belongs to the package iproute2.' '' "$query_error"
+    return 1
+}
+
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
 need_nothing_lost() {

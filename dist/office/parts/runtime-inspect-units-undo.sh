@@ -135,8 +135,16 @@ is_needed_unit() {
         pve-storage.target | mnt-pve-*.mount | zfs.target | zfs-import* | zfs-mount | ceph.target) ;;
         ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@* | var-lib-ceph-*.mount) ;;
         NetworkManager | systemd-networkd | connman | dhcpcd) systemctl is-active --quiet "$1" ;;
+        proxmox-firewall) is_nftables_firewall_used ;;
         *) return 1 ;;
     esac
+}
+
+# is_nftables_firewall_used: returns whether the firewall is enabled, and this node has the option nftables.
+# pve-firewall then loads no rules (update in PVE::Firewall).
+is_nftables_firewall_used() {
+    grep -q -s -i -e '^[[:blank:]]*enable: *[1-9]' /etc/pve/firewall/cluster.fw &&
+        grep -q -s -i -e '^[[:blank:]]*nftables: *1' "/etc/pve/nodes/$node/host.fw"
 }
 
 # describe_restore_unit UNIT VERB...: describes the systemctl commands, for a plan.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='359f60c48da8e7ae82a843274e0428411406170281cb1b3e5b63116b8ec93dc9'
+digest='9712913fd679bc118be68a5ad02d7112fc375ed3b2c0181ebcddae8dd4f3b970'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a79997cac1f29f9df0775089989ed8df9cd4a8befda2d7a0a817fefce6aba650'
+digest='525dfdc9b03f99de30c612498f0e33e5821159c8c92a71fb49519804f144fa3a'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
