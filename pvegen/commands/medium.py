@@ -21,10 +21,12 @@ from pvegen.medium.creation import Request, create_medium
 from pvegen.medium.package_data import NodeData, parse_package_data
 from pvegen.medium.repositories import Mirrors
 from pvegen.messages import errors
-from pvegen.node_output.cluster_report import load_report
+from pvegen.node_output.cluster_report import MAX_SIZE, load_report
 from pvegen.support.textfile import normalize_text_bytes
 from pvegen.support.wrapping import print_wrapped
 from pvegen.targets import Targets
+
+_NODE_SUFFIX = ".packages"
 
 
 def _parse_mirror(_context: click.Context, option: click.Parameter, value: str | None) -> PackageRepository | None:
@@ -88,7 +90,8 @@ def command(
 ) -> int:
     """Download the packages that air-gapped nodes need.
 
-    REPORT is that of a bundle's run, or of `pvegen update --report`. DIR is the mounted medium. A described HTTP mirror
+    REPORT is that of a bundle's run, or of `pvegen update --report`. For a node that has yet to join, it is the file
+    NODE.packages with the output of `sh update.sh package-data`. DIR is the mounted medium. A described HTTP mirror
     needs no option. After a failure or Ctrl+C, run the same command again.
 
     Exit status: 0 the medium is complete; 4 the report lacks a node; 1 it has failed.
@@ -102,7 +105,8 @@ def command(
         raise click.UsageError(medium_message("unknown_repository", name=unknown[0]))
     if not shutil.which("apt-get"):
         raise medium_error("no_apt", folder=shlex.quote(f"{folder.absolute()}:/medium"))
-    nodes = _read_nodes(report, view)
+    is_for_one_node = report.suffix == _NODE_SUFFIX and load_report(report) is None
+    nodes = [_read_node(report, view)] if is_for_one_node else _read_nodes(report, view)
     if not folder.is_dir():
         raise medium_error("no_folder", path=folder)
 
@@ -116,12 +120,25 @@ def command(
         os.umask(previous_umask)
 
     names = {"cluster": view.description.cluster.name, "mount": mount}
+    if is_for_one_node:
+        print_wrapped(medium_message("complete_for_node", node=nodes[0].name, mount=mount))
+        return 0
+    print_wrapped(medium_message("unjoined", mount=mount))
     reported = {node.name for node in nodes}
     if absent := [node.name for node in view.nodes if node.name not in reported]:
         print_wrapped(medium_message("absent", nodes=", ".join(absent), **names))
         return errors.EXIT_CHANGES
     print(medium_message("complete", **names))
     return 0
+
+
+def _read_node(path: Path, view: View) -> NodeData:
+    """Returns the data in the file NODE.packages. No report has that of a node outside the cluster."""
+    if view.node(path.stem) is None:
+        raise medium_error("unknown_node", path=path, nodes=", ".join(node.name for node in view.nodes))
+    with path.open("rb") as stream:
+        data = stream.read(MAX_SIZE)
+    return parse_package_data(str(path), data, path.stem, view.description.cluster.name)
 
 
 def _read_nodes(path: Path, view: View) -> list[NodeData]:
@@ -133,7 +150,7 @@ def _read_nodes(path: Path, view: View) -> list[NodeData]:
     files, cluster = dict(report.list_files("packages")), view.description.cluster.name
     nodes = []
     for node in view.nodes:
-        source = f"{path}:{node.name}.packages"
+        source = f"{path}:{node.name}{_NODE_SUFFIX}"
         if source in files:
             nodes.append(parse_package_data(source, files[source], node.name, cluster))
     if not nodes:

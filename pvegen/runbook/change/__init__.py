@@ -17,9 +17,10 @@ from typing import Any
 from pvegen import __version__
 from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.compose import Script, plan_node_scripts
+from pvegen.compose.update import has_update_script
 from pvegen.describe.derivation.views import View
 from pvegen.output.manifest import hash_description
-from pvegen.runbook.bundle_commands import MOUNT, format_all_nodes_command, list_unpack_commands
+from pvegen.runbook.bundle_commands import MEDIUM, MOUNT, format_all_nodes_command, list_unpack_commands
 from pvegen.runbook.change.parts import has_removal_step, list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
 from pvegen.runbook.content import list_node_tasks
@@ -87,7 +88,7 @@ def render_change_runbook(
         "first": new.nodes[0].name,
         "network_steps": network_steps,
         "creates_cluster": new.is_cluster and not old.is_cluster,
-        **_build_console_values(old, new, scripts),
+        **_build_console_values(old, new, target, scripts),
     }
     joining = [part.facts["node"] for part in parts if part.kind == "comes"]
     for table in TABLES:
@@ -102,16 +103,23 @@ def render_change_runbook(
     return files
 
 
-def _build_console_values(old: View, new: View, scripts: Sequence[Script]) -> dict[str, Any]:
+def _installs_packages(script: Script) -> bool:
+    return any(step.name == "install" and step.values.get("install") for step in script.steps)
+
+
+def _build_console_values(old: View, new: View, target: Target, scripts: Sequence[Script]) -> dict[str, Any]:
     """Return the template values for the commands that open and apply the bundle, and that join a node."""
     cluster = new.description.cluster.name
     by_node = {script.node: script for script in scripts}
     # The launcher is the command pvegen-bundle, which runs a signed archive of the scripts. It accepts only the signers
     # that the members already know.
     has_launcher = not set(old.description.bundle.signers).isdisjoint(new.description.bundle.signers)
+    has_medium = target.release["package_manager"] == "dpkg" and has_update_script(new, target)
     return {
         "has_launcher": has_launcher,
         "unpack_commands": [MOUNT, *list_unpack_commands(cluster)],
         "all_nodes": partial(format_all_nodes_command, cluster, has_launcher=has_launcher, folder=f"/root/{cluster}/"),
+        "medium": MEDIUM,
+        "installing_nodes": [script.node for script in scripts if has_medium and _installs_packages(script)],
         "first_applies": {node: list_node_tasks(script, by_node)[0] for node, script in by_node.items()},
     }

@@ -15,11 +15,13 @@ from pvegen.compose.update import UPDATE, plan_update_script
 from pvegen.runbook.change import HTML, MARKDOWN, SCRIPT
 from pvegen.targets import Targets
 
+INSTALL = '[packages]\ninstall = ["tmux"]\n'
+
 
 @pytest.mark.parametrize(
     ("old", "new", "wanted"),
     [
-        (describe_cluster(1, 2, 3), describe_cluster(1, 2), ["leaves pve3"]),
+        (describe_cluster(1, 2, 3), describe_cluster(1, 2), ["leaves pve3", "osds"]),
         (describe_cluster(1, 2), describe_cluster(1, 2, 3), ["comes pve3"]),
         (describe_cluster(1, 2, 3), describe_cluster(1, 2, 3).replace('"10.0.0.3/24"', '"10.0.0.33/24"'), ["leaves pve3", "comes pve3"]),
         (describe_cluster(1, 2), describe_cluster(1, 2, more=SECOND_LINK), ["links"]),
@@ -200,3 +202,23 @@ def test_diff_names_the_move_of_a_renamed_single_nodes_guests(tmp_path: Path) ->
     report = workstation.run_pvegen("diff", "--against", "old.toml", cwd=tmp_path).stdout
     for kind in ("qemu-server", "lxc"):
         assert f"`mv -n /etc/pve/nodes/pve1/{kind}/*.conf /etc/pve/nodes/atlas/{kind}/`" in report
+
+
+def test_the_runbook_says_for_each_removed_node_whether_its_osds_are_kept(tmp_path: Path) -> None:
+    kinds, files = build_change_runbook(tmp_path, describe_cluster(1, 2, 3, 4), describe_cluster(1, 2, 3), "pve2")
+    assert kinds == ["leaves pve4", "leaves pve2", "comes pve2", "osds"]
+    _, _, leaving, returning, _, purge, *_ = files[MARKDOWN].split("\n## ")
+    assert "The OSDs of `pve4` are purged in a later step" in leaving and "`ceph osd purge`" in purge
+    assert "The OSDs of a dead node are kept" in returning and "purge" not in returning
+
+
+@pytest.mark.parametrize(
+    ("target", "more", "has_medium"),
+    [("pve-9", INSTALL, True), ("pve-9", "", False), ("alt-p11", INSTALL, False)],
+)
+def test_a_node_that_installs_packages_gets_its_own_medium_before_the_join(
+    tmp_path: Path, target: str, more: str, has_medium: bool
+) -> None:
+    text = describe_cluster(1, 2, target=target, more=more)
+    before_join = build_change_runbook(tmp_path, text, text, "pve2")[1][MARKDOWN].partition("sh pve2.sh apply")[0]
+    assert ("`sh update.sh package-data >/usb/pve2.packages`" in before_join) == has_medium

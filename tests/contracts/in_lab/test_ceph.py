@@ -230,6 +230,20 @@ def test_status_keeps_the_last_placement_group_states_without_a_manager(ceph: Cl
     assert ceph.read("status")["mgrmap"]["available"] is False and ceph.read_pg_states() == {"active+clean"}
 
 
+def test_unavailable_data_raises_no_check_without_a_manager(ceph: Cluster) -> None:
+    ceph.stop("mgr", "pve1")
+    ceph.stop("osd", "pve3")
+    ceph.stop("osd", "pve2")
+    ceph.wait_for_check("OSD_DOWN")
+    assert "PG_AVAILABILITY" not in ceph.read("status")["health"]["checks"]
+
+
+def test_a_stopped_manager_keeps_its_key_but_is_no_longer_listed(ceph: Cluster) -> None:
+    ceph.stop("mgr", "pve1")
+    wait_until(lambda: ceph.read("node ls")["mgr"] == {}, "the manager is no longer listed", 180, every=2)
+    assert [ceph.run(f"auth print-key mgr.{name}").status for name in ("pve1", "pve9")] == [0, 2]
+
+
 def test_commands_fail_without_monitor_quorum(ceph: Cluster) -> None:
     ceph.stop("mon", "pve3")
     wait_until(lambda: ceph.run("mon ok-to-stop pve2").status == EBUSY, "a second monitor may not stop", 120, every=2)

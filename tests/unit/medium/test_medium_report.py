@@ -203,3 +203,32 @@ def test_a_missing_folder_or_node_is_named(
     Path("report").write_bytes(format_report(pve1=format_data()))
     assert run_with_error_handling(run, ["medium", "report", folder, *ARGUMENTS]) == status
     assert has_command_message(" ".join("".join(capsys.readouterr()).split()), "medium", key)
+
+
+@pytest.mark.parametrize(
+    ("file", "data", "status", "key"),
+    [
+        ("pve2.packages", format_data(), 0, "complete_for_node"),
+        ("pve2.packages", format_report(pve1=format_data(), pve2=format_data()), 0, "unjoined"),
+        ("pve3.packages", format_data(), 1, "unknown_node"),
+        ("pve2.packages", b"", 1, "damaged"),
+        ("pve2.packages", format_data().replace(b"small", b"large"), 1, "other_cluster"),
+    ],
+    ids=["node", "report", "unknown node", "empty", "other cluster"],
+)
+def test_a_node_outside_the_cluster_brings_its_own_package_data(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+    file: str,
+    data: bytes,
+    status: int,
+    key: str,
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("shutil.which", lambda _: True)
+    monkeypatch.setattr("pvegen.commands.medium.create_medium", lambda *_: None)
+    Path("cluster.toml").write_text(workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]))
+    Path(file).write_bytes(data)
+    assert run_with_error_handling(run, ["medium", file, ".", *ARGUMENTS]) == status
+    assert has_command_message(" ".join("".join(capsys.readouterr()).split()), "medium", key)
