@@ -143,6 +143,9 @@ def test_a_file_system_is_created_only_on_pools_that_are_known_to_be_unused(
     assert StorageNode(tmp_path).list_events(CEPH, CEPHFS, change, "want_cephfs fs") == events
 
 
+REPLAYING = "call=apply mds='pve1 up:replay fs' other_nodes=pve2=10.0.0.2"
+
+
 @for_each_case(
     {
         "active": ("mds='pve1 up:active fs'", []),
@@ -153,6 +156,8 @@ def test_a_file_system_is_created_only_on_pools_that_are_known_to_be_unused(
         "unknown pools": ("hosts=pve1 failing=file_systems", ["ceph.fs_active"]),
         "unknown servers": ("failing=mds", ["ceph.mds_up", "ceph.fs_active"]),
         "left to another node": ("call=apply mds=''", ["note"]),
+        "stuck in apply": (f"{REPLAYING}; list_host_osds() {{ :; }}", ["ceph.fs_active"]),
+        "OSDs of a node that has yet to join": (f"{REPLAYING}; list_host_osds() {{ echo 2; }}", ["note"]),
         "check": ("call=check", []),
     }
 )

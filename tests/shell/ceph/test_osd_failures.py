@@ -142,6 +142,20 @@ def test_no_first_monitor_is_created_for_a_ceph_that_has_had_one(
 
 @for_each_case(
     {
+        "copy": ("", ["ln -s --backup=numbered /etc/pve/ceph.conf /etc/ceph/ceph.conf"]),
+        "of another Ceph": ("fsid=other-fsid", []),
+        "Ceph is silent": (SILENT, ["ceph.silent"]),
+        "verify": ("call=verify", []),
+    }
+)
+def test_a_copy_of_ceph_conf_becomes_a_link_once_ceph_answers(tmp_path: Path, change: str, events: list[str]) -> None:
+    copy = "mkdir -p /etc/ceph; echo fsid = our-fsid >/etc/ceph/ceph.conf; ln() { :; }"
+    found = StorageNode(tmp_path).list_events(CEPH, copy, change, "want_no_ceph_conf_copy")
+    assert [event.replace(str(tmp_path), "") for event in found] == events
+
+
+@for_each_case(
+    {
         "disk is missing": ("", ["ceph.osd_missing"]),
         "on a described disk": ("described_osds=1", []),
         "has run since the installation": ("mkdir -p /var/lib/ceph/osd/ceph-1", []),

@@ -103,6 +103,17 @@ def test_a_running_qdevice_is_noticed_without_the_system_report(shell: ShellRunn
     assert_node_outcomes(shell, "ask_api look", table, setup="export PERL5LIB=$HOME member_print=AB")
 
 
+def test_the_fsid_of_ceph_is_read_only_from_its_section_of_the_system_report(shell: ShellRunner) -> None:
+    shell.record("perl")
+    shell.write("/root/PVE/APIClient/LWP.pm", API_CLIENT)
+    for text, fsids in (("[global]\n\tfsid = 1-2\n", ["1-2"]), ("\n# ceph config dump\nfsid = 3-4\n", [])):
+        report = f"export PERL5LIB=$HOME member_print=AB report='# cat /etc/ceph/ceph.conf\n{text}'"
+        output = shell.run(
+            f"{report}; join_address=a join_member=b password=c; ask_api look | sed -n 's/^ceph-fsid //p'"
+        )
+        assert output.stdout.split() == fsids
+
+
 def test_only_the_fingerprint_that_a_member_presents_is_printed(shell: ShellRunner) -> None:
     shell.write("/etc/pve/local/pve-ssl.pem", "AB\n")
     setup = MEMBER + succeeding("begin_call") + printing("connect_to_pveproxy", "AB") + "openssl() { cat; }"

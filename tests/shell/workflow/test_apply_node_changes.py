@@ -147,3 +147,20 @@ def test_a_replacement_waits_until_the_old_monitor_is_removed_from_ceph(user: Us
     write_files(user.host.get_node_folder("pve1"), {"etc/pve/ceph.conf": ""})
     user.host.install_program("ceph", '#!/bin/sh\n[ "$3" = mon ] && echo "0: v2:10.0.0.3:3300/0 mon.pve3"\n')
     assert " no_ceph pve3 returns\n" in expect_manual_steps(user)
+
+
+def test_the_kept_osds_of_a_replacement_are_no_manual_step(user: User) -> None:
+    run_cluster(user, 2, fresh="pve3")
+    write_files(user.host.get_node_folder("pve1"), {"etc/pve/ceph.conf": ""})
+    user.host.install_program("ceph", '#!/bin/sh\n[ "$4" != ls-tree ] || echo 2\n')
+    assert user.type("apply --yes").status == 0 and not get_change_script(user).exists()
+
+
+def test_the_old_monitor_of_a_removed_node_stays_due_while_another_member_has_yet_to_leave(user: User) -> None:
+    run_cluster(user, 2, fresh="pve3")
+    (user.host.get_node_folder("pve2") / "etc/pve/corosync.conf").unlink()
+    members = user.host.get_node_folder("pve1") / "etc/pve/.members"
+    members.write_text(members.read_text().replace('"id": 2, "online": 1', '"id": 2, "online": 0'))
+    write_files(user.host.get_node_folder("pve1"), {"etc/pve/ceph.conf": "[mon.pve3]\n"})
+    script = expect_manual_steps(user)
+    assert script.index(" no_ceph pve3 returns\n") < script.index(" out pve2\n")
