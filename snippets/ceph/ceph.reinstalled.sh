@@ -47,7 +47,8 @@ plan_kept_osds() {
 # monitor, a manager or a new OSD, and with "init", which changes nothing else in an existing Ceph (PVE::Ceph::Tools,
 # setup_pve_symlinks).
 want_local_ceph_conf() {
-    if [ -e /etc/ceph/ceph.conf ] || [ "$call" = verify ]; then return 0; fi
+    if [ -e /etc/ceph/ceph.conf ] || [ "$call" = verify ] || [ -n "${is_link_planned:-}" ]; then return 0; fi
+    if [ "$call" = check ]; then is_link_planned=yes; fi
     set -- differs /etc/ceph/ceph.conf {{ m("unit.to_run", command="pveceph init") }} '' run /etc/ceph/ceph.conf pveceph init
     if [ "$call" = check ]; then conditionally "$@"; elif has_ceph_monitor; then "$@"; fi
 }

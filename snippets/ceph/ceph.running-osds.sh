@@ -48,6 +48,7 @@ want_osd_running() {
 # describe_start_osd: describes the start of an OSD by its disk, for a plan. A new OSD has no ID yet.
 describe_start_osd() {
     printf '%s\n' "object osd/$ceph_disk" 'run ceph-volume lvm activate OSD-ID OSD-UUID'
+    if [ -n "$(list_osd_volumes)" ]; then printf 'info %s\n' {{ m("ceph.osd_kept", id=v("$osd_id"), disk=v("$ceph_disk")) }}; fi
 }
 
 # has_osd_activation_ended: returns whether systemd is no longer starting the OSD, as it does right after a boot.

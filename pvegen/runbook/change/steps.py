@@ -103,8 +103,7 @@ def render_change_script(
     of its new script.
     """
     kinds = list(dict.fromkeys(step.kind for step in all_steps))
-    summarized = [part for part in parts if part.kind not in (*_NO_STEPS, "osds")]
-    what = ", ".join(_change_message(f"head_{part.kind}", **part.facts) for part in summarized)
+    what = ", ".join(_summarize_part(part) for part in parts if part.kind not in (*_NO_STEPS, "osds"))
     lines = [
         f"    step {step.number} {step.after} {step.node} {shlex.join([step.result, step.kind, *step.arguments])}\n"
         for step in all_steps
@@ -145,6 +144,11 @@ def render_change_script(
     return (
         _HEAD.format(cluster=cluster, what=what) + (_LEAVING_USAGE if leaving else "") + _SHELLCHECK_DIRECTIVE + frame
     )
+
+
+def _summarize_part(part: Part) -> str:
+    key = "returns" if part.facts.get("back") else part.kind
+    return _change_message(f"head_{key}", **part.facts)
 
 
 StepRows = Iterator[tuple[str, str, str, tuple[str, ...]]]

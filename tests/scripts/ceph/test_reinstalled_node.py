@@ -62,14 +62,14 @@ def reinstall_pve2(nodes: Nodes, folder: Path, daemons: list[str], surviving_dis
 
 
 def join_as_planned(nodes: Nodes) -> tuple[list[str], str]:
-    """Returns the titles of the plan's Ceph changes, and the output of apply."""
+    """Returns the lines of the plan's Ceph changes, and the output of apply."""
     nodes["pve1"].run("sh /root/change.sh 6").check()
     nodes.call("pve1", "admit").expect(0)
     nodes.call("pve2", "plan", PLAN)
-    titles = [change.title for change in parse_changes(nodes["pve2"].read(PLAN)) if change.step == "ceph"]
+    changes = [change for change in parse_changes(nodes["pve2"].read(PLAN)) if change.step == "ceph"]
     output = nodes.apply("pve2", "--plan", PLAN, answers=ANSWERS).expect(0).stdout
     nodes.call("pve1", "close").expect(0)
-    return titles, output
+    return [line for change in changes for line in change.lines], output
 
 
 def test_a_node_keeps_its_intact_osd_and_names_the_lost_one(tmp_path: Path) -> None:
@@ -81,9 +81,9 @@ def test_a_node_keeps_its_intact_osd_and_names_the_lost_one(tmp_path: Path) -> N
         assert "monmaptool /root/monmap --rm pve2\n" in nodes["pve1"].run("sh /root/change.sh").stdout
         run_ceph(nodes, "mock remove mon.pve2")
 
-        titles, output = join_as_planned(nodes)
-        assert f"osd.1 on {A}: keep its data, and start it" in titles
-        assert not any(f"osd create {A}" in title for title in titles)
+        planned, output = join_as_planned(nodes)
+        assert f"info osd.1 on {A} is kept with its data" in planned
+        assert not any(f"osd create {A}" in line for line in planned)
         assert list_osd_uuids(nodes) == uuids and "osd.1 up" in run_ceph(nodes, "osd dump")
         removal = "pveceph osd destroy 2 --cleanup"
         assert has_script_message(output, "ceph.osd_missing_do", id="2", repair=removal)
@@ -121,7 +121,8 @@ def test_a_node_with_only_osds_gets_the_link_to_ceph_conf(tmp_path: Path, is_reb
             for name in ("ceph-osd@1", f"ceph-volume@lvm-1-{uuids[1]}"):
                 nodes["pve2"].put(f"/usr/lib/systemd/system/{name}.service", unit)
             nodes["pve2"].run("systemctl start ceph-osd@1").check()
-        join_as_planned(nodes)
+        planned, _ = join_as_planned(nodes)
+        assert planned.count("run pveceph init") == (0 if is_rebuilt else 1)
         assert nodes["pve2"].run("readlink /etc/ceph/ceph.conf").stdout == "/etc/pve/ceph.conf\n"
         assert list_osd_uuids(nodes) == uuids
         nodes.verify("pve2").expect(0)

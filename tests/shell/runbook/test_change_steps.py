@@ -59,10 +59,10 @@ def test_node_removal_enforces_the_order_and_the_node_of_each_step(tmp_path: Pat
     (pve.pve / "storage.cfg").write_text("dir: tank\n")
     assert pve.call("pve1", "7")[0] == 0
     # A guest's disk is on the storage that will be removed.
-    status, out = pve.call("pve1", "9")
+    status, out = pve.call("pve1", "10")
     assert status == 78 and "These guests have disks on the storage:" in out and "100.conf" in out
     (pve.pve / "nodes/pve1/qemu-server/100.conf").write_text("")
-    assert pve.call("pve1", "9")[0] == 0
+    assert pve.call("pve1", "10")[0] == 0
     assert pve.call("pve2")[0] == 0 and pve.calls == ["delnode pve3"]
 
 
