@@ -33,6 +33,11 @@ WITHOUT_UPDATES = {
     "https://other.example.org/debian trixie main extras": "trixie same",
     "https://other.example.org/linux/debian trixie main": "trixie same",
 }
+SNAPSHOTS = {
+    "file:///media/debian_trixie_main/2026-12-01T08:00:00Z trixie main contrib": "system trixie same",
+    "file:///media/debian_trixie_security/2026-12-01T08:00:00Z trixie-security main": "security trixie same",
+    "https://vendor.example.org/debian trixie main": "trixie same",
+}
 ALT = {
     "http://10.0.0.9/alt p10/branch/x86_64 classic": "system p10 same",
     "http://10.0.0.9/alt/p9/branch noarch classic": "system p9 older",
@@ -43,7 +48,9 @@ ALT = {
 
 
 @pytest.mark.parametrize("awk", AWKS)
-@pytest.mark.parametrize(("release", "entries"), [("trixie", DEBIAN), ("trixie", WITHOUT_UPDATES), ("p10", ALT)])
+@pytest.mark.parametrize(
+    ("release", "entries"), [("trixie", DEBIAN), ("trixie", WITHOUT_UPDATES), ("trixie", SNAPSHOTS), ("p10", ALT)]
+)
 def test_entries_are_classified_in_any_order(release: str, entries: dict[str, str], awk: str) -> None:
     for seed in range(3):
         lines = random.Random(seed).sample(list(entries), len(entries))
