@@ -1,11 +1,12 @@
 # ---------------------------------------------------------------------------
 # Interrupted package installations. They stop APT, and can leave the newest kernel without an initrd.
-# CHAPTER unfinished-packages 9d4a2ba5f4da8817a7f502692666f5df779a3d39466e41e11879fb733fd042e6
+# CHAPTER unfinished-packages 8be28ea4f19fcaecba77d5600de3e5d12e1c7b179155c21e317b11e17f15d31b
 
 # expect_finished_packages: tests that no package installation was interrupted. A running one is no fault. The locks
 # are tested twice, because an installation may begin or end while dpkg's status is read.
 expect_finished_packages() {
-    if [ "$phase" != want ] || is_dpkg_locked; then return 0; fi
+    if ! is_applying && ! is_verifying; then return 0; fi
+    if is_dpkg_locked; then return 0; fi
     unfinished_packages=$(list_dpkg_packages '^.[HUF]') # half-installed, unpacked or half-configured
     if [ -z "$unfinished_packages" ] || is_dpkg_locked; then return 0; fi
     fail_or_warn health --fault 'packages.interrupted' 'an earlier package installation is unfinished' "$(printf '%s\n' "$unfinished_packages" | head -n 12)" \

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='525dfdc9b03f99de30c612498f0e33e5821159c8c92a71fb49519804f144fa3a'
+digest='4d2da95621524f7e716aacb25c2880f62fcd344f515846f696c8ab7720cceaee'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
