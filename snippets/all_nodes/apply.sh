@@ -3,9 +3,8 @@
 # console. A node is exposed once it gets a change that can lock the administrator out. A mark is a label on a change in
 # a plan. $results has NODE.plan until that plan is applied, and the folders reviewed/ (the plans of --plan), approved/
 # and applied/ (receipts). "finish STATUS" ends the run: 1 means failed, and 4 that something is left to do.
-{!# $yes, $allows_removals, $only and $reviewed_report hold the options --yes, --allow-removals, --only and --plan.
-    $console_node is the first node that needs its own console. "with_results KIND NODES COMMAND" appends these
-    nodes' files of that kind to the command. #!}
+{!# $allows_removals is set by --allow-removals. $console_node is the first node that needs its own console.
+    "with_results KIND NODES COMMAND" appends these nodes' files of that kind to the command. #!}
 
 apply_and_verify() {
     plan_nodes

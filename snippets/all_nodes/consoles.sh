@@ -1,8 +1,6 @@
 # --- Changes that need a node's own console
 # The run drives (applies) the nodes in order, up to the first such change. The remaining nodes wait.
-{!# A plan has lines "change STEP KIND ..." and "mark LABEL". $here is this node. $yes, $only and $reviewed_report
-    hold the options --yes, --only and --plan. "conclude 4 LINE..." exits with the status for "something is left to
-    do". #!}
+{!# A plan has lines "change STEP KIND ..." and "mark LABEL". #!}
 
 supplied_nodes=''
 

@@ -1,8 +1,8 @@
 # --- The bundle's signed date, and the cluster's record of the last applied one. No node's clock is used
 # A .sig file has the archive's signature, the line "pvegen-date 1 ARCHIVE-CHECKSUM TIME COMMIT", and that line's
 # signature. The launcher is the command pvegen-bundle, which verifies a bundle and sets PVEGEN_BUNDLE.
-{!# PVEGEN_BUNDLE is the archive's path, and $folder has its unpacked scripts. $results is this run's temporary
-    folder. $call is the command. $overrides contains --take-back if the administrator allows an older bundle. #!}
+{!# PVEGEN_BUNDLE is the archive's path. $overrides contains --take-back if the administrator allows an older
+    bundle. #!}
 
 date_record=/etc/pve/pvegen-bundle
 printed_mount_point=/usb # the printed instructions unpack a copy, and leave the signature there

@@ -1,9 +1,7 @@
 # --- The start and the end of a run
-{!# all_nodes.sh runs on one member, $here, and runs the node scripts in $folder on all members. $call is its
-    command, and $only and $reviewed_report hold --only and --plan. $results collects the nodes' output.
-    $reached_nodes have got their script, in $run_folder, and $exposed_nodes a change that can lock the
-    administrator out. variables.toml defines the other variables. Descriptor 7 holds the lock. Exit status 4 means
-    that something is left to do. #!}
+{!# all_nodes.sh runs on one member, $here, and runs the node scripts in $folder on all members. $reached_nodes have got
+    their script, in $run_folder, and $exposed_nodes a change that can lock the administrator out. variables.toml
+    defines the other variables. Descriptor 7 holds the lock. #!}
 
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' exposed_nodes='' has_changed_logins=''

@@ -1,7 +1,7 @@
 # --- The members' copies of a medium of "pvegen medium"
-{!# A medium is a folder with APT repositories for air-gapped nodes. $package_folder is the DIR on the command line,
-    and $only the step of --only. PVEGEN_BUNDLE is set if pvegen-bundle has started this script. $results is this
-    run's temporary folder. $keeps_medium is set if a later run needs the copies. #!}
+{!# A medium is a folder with APT repositories for air-gapped nodes. $package_folder is the DIR on the command line.
+    PVEGEN_BUNDLE is set if pvegen-bundle has started this script. $keeps_medium is set if a later run needs the
+    copies. #!}
 
 # $medium_folder is the medium of this run, if any. The nodes in $medium_nodes have it at this path.
 medium_copy=/var/cache/pvegen-medium

@@ -4,10 +4,8 @@
 #   $new_nodes       the nodes that would be selected, but have yet to join
 #   $reached_nodes   the selected nodes that have got their script, and still accept a login
 #   $other_nodes     NODE=ADDRESS for each member
-{!# $here is this node, $call the command, and $folder has the bundle's scripts. read_members prints "cluster NAME
-    ..." and a line "node NAME ..." for each member, with its address in field 5. "keep_words A B" is the
-    intersection of two lists, and "drop_words A B" their difference. "finish STATUS LINE..." exits: 1 means failed,
-    and 4 that something is left to do. #!}
+{!# read_members prints "cluster NAME ..." and a line "node NAME ..." for each member, with its address in field 5.
+    "keep_words A B" is the intersection of two lists, and "drop_words A B" their difference. #!}
 
 # find_members: compares the description with the running cluster. A run covers $selected_nodes.
 find_members() {

@@ -1,9 +1,7 @@
 # --- Commands and files on the members. The programs in single quotes are for the node's shell
 # Each node's last run leaves NODE.output (TAP), NODE.status, NODE.receipt and perhaps NODE.plan in $results.
 # A node script exits with 0 (done), 1 (failed), 2 (something is pending) or 78 (refused); ssh itself with 255.
-{!# $here is this node, $folder has the bundle's scripts, and $run_folder is this run's temporary folder on each
-    node. Descriptor 7 holds this script's lock. $call is its command, and $only and $overrides are options that it
-    passes on. A receipt is a node script's summary of its run. #!}
+{!# $run_folder is this run's temporary folder on each node. Descriptor 7 holds this script's lock. #!}
 
 # log_in NODE COMMAND...: runs the command in a new login, with the key and the known hosts of Proxmox VE itself
 # (ssh_info_to_command in PVE/SSHInfo.pm). It accepts and stores no new host key, whatever root's configuration says.

@@ -1,7 +1,7 @@
 # --- Output, and lists of words
 {!# Node scripts print TAP, which $awk_tap parses. It sets TapKind ("point" for a test result, "note" for a comment,
-    "summary" for a step's result), TapText and TapIsOk. "with_results output NODES COMMAND" appends these nodes'
-    TAP files to the command. $yes is set by --yes. $results/error has the error output of the last remote command. #!}
+    "summary" for a step's result), TapText and TapIsOk. "with_results output NODES COMMAND" appends these nodes' TAP
+    files to the command. $results/error has the error output of the last remote command. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_findings={{ awk("all_nodes/findings") }}

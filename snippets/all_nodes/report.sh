@@ -1,9 +1,7 @@
 # --- The report: a tar archive with the nodes' receipts, plans and package data, and the facts of one node. It never
 # has a log
-{!# The administrator carries the report to the workstation. Its files are collected in $results. $call is the
-    command, $reviewed_report the value of --plan, and $folder has the unpacked scripts. pvegen-bundle sets
-    PVEGEN_BUNDLE to the archive's path. A receipt is a node script's summary of its run, and facts are a node's
-    configuration. #!}
+{!# The administrator carries the report to the workstation. Its files are collected in $results. pvegen-bundle sets
+    PVEGEN_BUNDLE to the archive's path. Facts are a node's configuration. #!}
 
 report_status='' # the exit status of write_report, once it has run
 

@@ -2,10 +2,9 @@
 # A survey is a run of update.sh without an action: it reads all nodes, and names the next step. The actions are guests
 # (evacuate), packages, reboot, back (return the guests) and mount, which is manual. $results/history lists the steps so
 # far. update.sh exits with 0 (done), 1 (failed), 2 (updates are pending) or 78 (refused).
-{!# $here is this node. "finish" and "conclude" exit with the given status; 4 means that something is left to do.
-    $package_folder is the DIR on the command line. $keeps_medium leaves the nodes' copies of the packages for a
-    later run. With '', wait_for_member accepts any boot, and run_update_script runs a survey. The latter always
-    sets $due_step. #!}
+{!# $package_folder is the DIR on the command line. $keeps_medium leaves the nodes' copies of the packages for a later
+    run. With '', wait_for_member accepts any boot, and run_update_script runs a survey. The latter always sets
+    $due_step. #!}
 
 update_locks=/etc/pve/pvegen-update
 

@@ -1,7 +1,7 @@
 # --- The bundle of another site, whose cluster and nodes have the same names
 # $described_addresses has NODE=ADDRESS as in the build, and $other_nodes as in the running cluster.
-{!# $here is this node, $call the command, and $only the step of --only. The step "bridge" configures the network.
-    $is_other_site keeps "refuse" from invalidating the report beside the bundle, which belongs to the other site. #!}
+{!# The step "bridge" configures the network. $is_other_site keeps "refuse" from invalidating the report beside the
+    bundle, which belongs to the other site. #!}
 
 # need_own_site: refuses a build in which no member has its present address, unless the run can change that address.
 # A single node changes it with its own script, after a plan that shows it, and gets $site_notice instead.

@@ -2,8 +2,7 @@
 # A marker is a line that starts with "pvegen-". The output of each command is between pvegen-begin and pvegen-end.
 # "pvegen-next NODE ACTION" names the next step, and "pvegen-state NODE TEXT" its reason.
 {!# PVEGEN_MARKERS turns the markers on, and PVEGEN_CONSOLE names this node, which is updated after its peers. The
-    survey only reads the state of all nodes. $update_source is the folder with the packages, if any. $results is
-    this run's local folder. #!}
+    survey only reads the state of all nodes. $update_source is the folder with the packages, if any. #!}
 
 # run_update_script NODE ACTION: runs the action, or with '' the survey. It stores the status for has_status, and sets
 # $due_step to the step that the script names.

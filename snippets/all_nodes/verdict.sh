@@ -2,8 +2,7 @@
 # The verdict comes from these lines of the receipts: "call COMMAND", "status EXIT-STATUS", "bail ..." (the script
 # stopped early), "step NAME failed", "step NAME waits" (a task is left), and "access NAME" (removed, but can log in).
 # The run ends with 0 (done), 1 (failed) or 4 (something is left to do).
-{!# A receipt is a node script's summary of its run. $call is this script's command, and $only the step of --only.
-    $selected_nodes take part in the run, and $console_node is the first whose changes need its own console. Only
+{!# $selected_nodes take part in the run, and $console_node is the first whose changes need its own console. Only
     $first_node changes cluster-wide objects. "with_results KIND NODES COMMAND" appends these nodes' files to the
     command. #!}
 

@@ -60,7 +60,6 @@ is_member() {
     [ -n "$member_cluster" ]
 }
 
-{!# This test belongs to the requirements. #!}
 # need_own_cluster [ADDRESS [IPV6-ADDRESS...]]: requires that this node is in no other cluster. In the described one, it
 # must have its name, and one of these addresses.
 need_own_cluster() {

@@ -2,9 +2,9 @@
 # A NIC's "heir" is the interface that takes over its addresses, usually its new bridge. "new_network moves" prints
 # these as NIC:HEIR, and "new_network addresses" prints OLD=NEW for each replaced address. $network_state has the
 # described network as "ip" commands, and $network_lacks those that are not in effect.
-{!# $overwrite is set by --overwrite, which skips these tests, except that of a member's address. $activate is "now" or
-    "reboot": when the change takes effect. $own_now is the present address of the node's name. print_broken_references
-    prints "PLACE: LINE", where PLACE is a file or a label, such as "in force" for a rule in the kernel. #!}
+{!# --overwrite skips these tests, except that of a member's address. $activate is "now" or "reboot": when the change
+    takes effect. $own_now is the present address of the node's name. print_broken_references prints "PLACE: LINE",
+    where PLACE is a file or a label, such as "in force" for a rule in the kernel. #!}
 
 # need_readable_network: requires that the commands work from which the other requirements learn what is in use. After
 # a failure they would find nothing.

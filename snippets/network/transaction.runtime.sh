@@ -6,8 +6,7 @@
 #   $servers_lack     "yes" if resolvconf needs a network change to get the described DNS servers
 #   $guests           the running guests that a change would disconnect
 #   $own_now          the address that the node's name resolves to before the change
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". $activate is "now" or "reboot": when the change takes effect. #!}
+{!# $activate is "now" or "reboot": when the change takes effect. #!}
 
 # switch_network: ensures that the network files and the running network match the description.
 switch_network() {
@@ -156,8 +155,7 @@ is_first_network_change() {
     ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -E -e '^bridge network [^ ]* /etc/net(work)?/'
 }
 
-{!# comes_to returns whether the run includes that step. An equal digest means that this script has prepared the
-    change. #!}
+{!# An equal digest means that this script has prepared the change. #!}
 # waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
 waits_for_boot() {
     if [ "$call" != apply ]; then return 1; fi
