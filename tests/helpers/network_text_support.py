@@ -36,8 +36,8 @@ put() {
 prints() {
     eval "output_of_$1=\${2:-}; $1() { [ -z \"\$output_of_$1\" ] || printf '%b\\n' \"\$output_of_$1\"; }"
 }
-# fails NAME: replaces it by one that fails.
-fails() { eval "$1() { false; }"; }
+# failing NAME: replaces it by one that fails.
+failing() { eval "$1() { false; }"; }
 # traces NAME...: replaces each by one that prints its command line.
 traces() { for traced; do eval "$traced() { echo $traced \"\$@\"; }"; done; }
 # add_port NAME BRIDGE: makes the interface a bridge port in sysfs.

@@ -49,7 +49,7 @@ IFUPDOWN2 = {
     ],
     """resolver_after_rollback""": [("", ""), (f"put {STORE}/resolv.first; rm {RESOLV_CONF}", "")],
     """prints ip 'default via 10.0.0.254 dev eth0'
-    is_silent_gateway 10.0.0.254 && echo silent""": [("", ""), ("fails ping", "silent")],
+    is_silent_gateway 10.0.0.254 && echo silent""": [("", ""), ("failing ping", "silent")],
     f"""put $switch/new{IFACES}/eth0/ipv4route 'default # comment'
     print_new_lines""": [("", "default # comment"), ("call=rollback", "")],
     """print_test_seconds""": [
@@ -114,8 +114,8 @@ IFUPDOWN2 = {
     prints ifquery eth0=eth0; is_classic=''
     plan_network_commands""": [
         ("", "run ifreload -a"),
-        ("fails can_stay", "clear; run ifreload -a"),
-        ("fails can_stay; prints resolvconf", "clear; run resolvconf -d eth0.inet; run ifreload -a"),
+        ("failing can_stay", "clear; run ifreload -a"),
+        ("failing can_stay; prints resolvconf", "clear; run resolvconf -d eth0.inet; run ifreload -a"),
         ("prints query_interfaces 'eth0 eth9'", "run ifreload -a; may-run ifup eth0"),
         ("prints query_interfaces eth9; prints plan_classic_commands; is_classic=yes", "may-run ifup eth9"),
     ],
@@ -166,12 +166,12 @@ IFUPDOWN2 = {
     prepare_resolvconf_for $server; echo ${servers_lack:-}""": [
         ("", "yes"),
         ("server=10.0.0.9", ""),
-        ("fails has_resolvconf", ""),
+        ("failing has_resolvconf", ""),
     ],
     """prints has_resolvconf; put /run/resolvconf/interface/vmbr0.inet 'nameserver 10.0.0.9'
     prepare_resolvconf_order vmbr0 10.0.0.53; echo ${servers_lack:-}""": [
         ("", "yes"),
-        ("fails has_resolvconf", ""),
+        ("failing has_resolvconf", ""),
         (f"put {RESOLV_CONF} 'nameserver 10.0.0.53'", ""),
         ("rm -r /run/resolvconf", ""),
     ],
@@ -189,12 +189,12 @@ IFUPDOWN2 = {
     want_command iptables -A INPUT""": [
         ("", "same"),
         ("network_differs=network", "same; possibly"),
-        ("fails iptables; is_network_reloaded=yes", "possibly"),
+        ("failing iptables; is_network_reloaded=yes", "possibly"),
     ],
     """prints is_member; prints parse_link_states '2 1 0'; corosync_links='pve1 1 10.9.0.1'; prints ip '2: eth0'
     carries_dead_corosync_link eth0 && echo yes""": [
         ("", "yes"),
-        ("fails is_member", ""),
+        ("failing is_member", ""),
         (f"put {NET}/eth0/carrier 1", ""),
         ("prints ip '3: br9'", ""),
         ("prints ip '3: br9'; add_port eth0 br9", "yes"),
@@ -329,5 +329,5 @@ def test_exactly_these_messages_are_printed(tmp_path: Path, commands: str, keys:
 
 
 def test_the_log_of_a_network_change_has_each_command(tmp_path: Path) -> None:
-    result = NetworkShell(tmp_path).run("fails ifreload; logged ifreload -a")
+    result = NetworkShell(tmp_path).run("failing ifreload; logged ifreload -a")
     assert (result.status, result.stderr.splitlines()[:1]) == (1, ["+ ifreload -a"])

@@ -38,8 +38,8 @@ REQUIREMENTS = {
         ("ip() { [ \"$*\" != '-d -o link show' ]; }", "net.unreadable"),
         ("ip() { [ \"$*\" != '-o address show' ]; }", "net.unreadable"),
         ("ip() { [ \"$*\" != '-o -4 route show table all' ]; }", "net.unreadable"),
-        ("fails ss", "net.unreadable"),
-        ("fails ip; prints list_missing_network_state", ""),
+        ("failing ss", "net.unreadable"),
+        ("failing ip; prints list_missing_network_state", ""),
         ("ip() { case $* in *-6*) false ;; esac; } # IPv6 is disabled", ""),
         ("ss() { echo 'Cannot open netlink socket' >&2; } # it reads /proc instead", ""),
         (f"{RIVAL}; prints list_missing_network_state", ""),
@@ -178,7 +178,7 @@ REQUIREMENTS = {
         ("kinds='named aware'", "net.classic_named net.classic_aware"),
         ("kinds=named is_classic=''", ""),
         ("kinds=named phase=want", ""),
-        ("kinds=''; fails ifquery", "net.classic_state"),
+        ("kinds=''; failing ifquery", "net.classic_state"),
     ],
     f"""{LACKS_IPV6}; prints new_network eth0:vmbr0; prints ifquery 'up: false'
     need_last_stanza_reached""": [
@@ -255,19 +255,19 @@ ETCNET_REQUIREMENTS = {
 
 CHECKS = {
     """prints network_files; prints print_running_state "$network_state"
-    switch_network""": [("", ""), ("fails print_running_state", "net.runs"), ("fails awk", "net.runs")],
+    switch_network""": [("", ""), ("failing print_running_state", "net.runs"), ("failing awk", "net.runs")],
     f"""put {NET}/eth0/carrier 0; prints carries_dead_corosync_link
     expect_carriers eth0""": [
         ("", "net.carrier"),
         ("call=apply", ""),
         ("watching=yes", ""),
-        ("watching=yes; fails carries_dead_corosync_link", "net.carrier"),
+        ("watching=yes; failing carries_dead_corosync_link", "net.carrier"),
         (f"put {NET}/eth0/carrier 1", ""),
         (f"rm {NET}/eth0/carrier", ""),
         (f"mkdir {NET}/eth0/bonding_slave", ""),
     ],
     """expect_nameserver $server""": [("server=10.0.0.9", ""), ("server=10.0.0.53", "net.nameserver")],
-    """fails does_nameserver_respond
+    """failing does_nameserver_respond
     expect_nameservers_respond 10.0.0.9""": [("", "net.nameserver_responds"), ("call=apply", "")],
     f"""prints resolvconf; put {RESOLV_CONF} 'nameserver 10.0.0.9' 'nameserver 10.0.0.53'; server=10.0.0.53
     expect_nameservers_first vmbr0 $server""": [
@@ -344,10 +344,10 @@ PASS_ON = f"put {IFACES}/vmbr0/resolv.conf 'nameserver 10.0.0.53'; prints begin_
     [
         ("ifupdown2", f"new_network() {{ echo auto; false; }}; elsewhere=''; {MERGE}", "file.unmade"),
         ("etcnet", "new_network() { echo eth0/options:; false; }; network_files", "file.unmade"),
-        ("ifupdown2", "fails print_resolv_conf; want_resolv_conf 10.0.0.53 '' example.org", "file.unmade"),
+        ("ifupdown2", "failing print_resolv_conf; want_resolv_conf 10.0.0.53 '' example.org", "file.unmade"),
         ("ifupdown2", "prints resolvconf; want_resolv_conf 10.0.0.53 '' example.org", "net.resolver_generated"),
-        ("etcnet", f"fails cp; {PASS_ON}", "file.failed"),
-        ("etcnet", f"fails install; {PASS_ON}", "file.failed"),
+        ("etcnet", f"failing cp; {PASS_ON}", "file.failed"),
+        ("etcnet", f"failing install; {PASS_ON}", "file.failed"),
         ("ifupdown2", "want_command sysctl -w a=0", "net.command_unknown"),
         ("ifupdown2", "want_command sysctl -w a=b=1", "net.command_unknown"),
         ("ifupdown2", "want_command iptables -F", "net.command_unknown"),

@@ -174,9 +174,9 @@ def test_a_failed_preparation_leaves_the_network_unchanged(node: Node, failure: 
         ("prints print_carried_state 'ip address add 10.5.0.1/24 dev vmbr0'", "switch.seen"),
         ("mv: *.interfaces.pvegen *", "switch.seen"),
         ("mv: *is-kept", "switch.nothing_seen"),
-        ("fails filter_missing", "switch.nothing_seen"),
+        ("failing filter_missing", "switch.nothing_seen"),
         ("confirm=manual", "switch.nothing_seen"),
-        ("confirm=manual; fails back", "switch.nothing_seen"),
+        ("confirm=manual; failing back", "switch.nothing_seen"),
     ],
 )
 def test_a_network_that_does_not_pass_its_test_is_reverted(node: Node, failure: str, message: str) -> None:
@@ -323,7 +323,7 @@ def test_a_change_by_an_old_release_must_end_first(node: Node, old_status: int, 
     [
         ("is-trying", "sleep() { mv $switch/is-trying $switch/is-kept; }", 0, "switch.confirmed"),
         ("is-trying", "sleep() { mv $switch/is-trying $switch/is-restored; }", 1, "switch.too_late"),
-        ("is-trying", "fails systemctl; put $switch/missing route", 1, "switch.seen"),
+        ("is-trying", "failing systemctl; put $switch/missing route", 1, "switch.seen"),
         ("is-for-reboot", "", 1, "switch.nothing"),
     ],
 )
@@ -353,7 +353,7 @@ def test_rollback_restores_the_network_and_keeps_edited_dns_servers(applied: Nod
     ("failure", "failure_ids", "events"),
     [
         (f'blocked="\n{INTERFACES}\n"', [], []),
-        ("fails merge_into_first", ["rollback.left"], []),
+        ("failing merge_into_first", ["rollback.left"], []),
         ("cat: *small/first*", ["switch.no_original"], []),
         ("rm /root/pve1.sh", ["switch.no_file"], []),
         ("put /run/running 'ip link set tap100i0 master vmbr0'", ["net.guests"], []),
@@ -421,7 +421,7 @@ def test_only_an_edit_replaces_the_original_dns_servers(applied: Node, setup: st
         (f"put {STORE}/network.sh; {ROLL_BACK}", 1, "no_network.run_do"),
         (f"put {STORE}/newest.sh '# RUNTIME 1 none 0'; {ROLL_BACK}", 1, "no_network.build_do"),
         ("roll_back_network ''", 0, ""),
-        (f"put {STORE}/newest.sh; fails mv; begin_network_run", 1, "file.failed"),
+        (f"put {STORE}/newest.sh; failing mv; begin_network_run", 1, "file.failed"),
         (f"put {STORE}/newest.sh; begin_network_run; test -e {STORE}/network.sh", 0, ""),
         (f"put {STORE}/newest.sh; call=rollback; begin_network_run; test -e {STORE}/newest.sh", 0, ""),
         (f"put {STORE}/newest.sh; prints stays_older; begin_network_run; test -e {STORE}/newest.sh", 0, ""),
@@ -432,6 +432,6 @@ def test_a_script_without_network_code_leaves_the_network_to_the_earlier_one(
     tmp_path: Path, commands: str, status: int, message: str
 ) -> None:
     shell = NetworkShell(tmp_path, "none")
-    result = shell.run(f"roll_units=''; fails stays_older; {commands}")
+    result = shell.run(f"roll_units=''; failing stays_older; {commands}")
     assert (result.status, shell.read(INTERFACES), shell.list_calls("ip", "systemctl")) == (status, OLD_FILE, [])
     assert has_script_message(result.output, message) if message else result.output == ""
