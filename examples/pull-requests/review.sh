@@ -28,11 +28,15 @@ run_with_folders() {
     pvegen "$@" ${SNIPPETS:+--snippets "$SNIPPETS"} ${TARGETS:+--targets "$TARGETS"}
 }
 
-# Fails if the pull request changes a collapsed file of a build in another folder, which nothing here would check.
+# Fails if the pull request changes a build that "pvegen build --check" does not see: one outside dist/, or in one of
+# its temporary folders.
 reject_other_builds() {
-    files=$(git diff --name-only --diff-filter=d "$base" -- ':(top,attr:linguist-generated gitlab-generated)' ':!dist')
+    files=$(
+        git diff --name-only --diff-filter=d "$base" -- ':(top,attr:linguist-generated gitlab-generated)' ':!dist' &&
+            git diff --name-only --diff-filter=d "$base" -- 'dist/.pvegen-*'
+    )
     [ -z "$files" ] && return
-    printf '%s\n' 'These built files are outside dist/, and were not checked:' "$files" >&2
+    printf '%s\n' 'These built files are not in the folder of a cluster in dist/, and were not checked:' "$files" >&2
     return 1
 }
 

@@ -127,7 +127,7 @@ def test_another_version_in_dist_fails(clone: Repository) -> None:
 
 @pytest.mark.slow
 @pytest.mark.core
-@pytest.mark.parametrize(("folder", "status"), [("dist", EXIT_CHANGES), ("elsewhere", 1)])
+@pytest.mark.parametrize(("folder", "status"), [("dist", EXIT_CHANGES), ("elsewhere", 1), ("dist/.pvegen-1/old", 1)])
 def test_a_consistent_folder_without_its_description_fails(clone: Repository, folder: str, status: int) -> None:
     (clone.place / "other.toml").write_text(CLUSTER.replace('"small"', '"other"'))
     clone.pvegen("build", "--no-lint", "other.toml", "-o", folder)

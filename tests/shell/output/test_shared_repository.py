@@ -8,6 +8,7 @@ import pytest
 from helpers import workstation
 from helpers.messages import has_command_message
 from helpers.repository_support import Repository
+from helpers.saved_plan_support import build_plan
 
 from pvegen import __version__
 from pvegen.commands.workflow.deployment import build_deployment
@@ -59,6 +60,8 @@ def test_each_command_names_a_conflict_and_a_build_resolves_it(repository: Repos
         output = repository.pvegen(*command.split(), status=EXIT_FAILURE)
         assert has_command_message(output, "build", "conflict", path="dist/small"), command
     assert has_command_message(repository.pvegen(*CHECK, status=EXIT_CHANGES), "build", "conflict")
+    (repository.place / "pve1.plan").write_bytes(build_plan("pve1", cluster="small"))
+    assert has_command_message(repository.pvegen("plan", "pve1.plan"), "build", "conflict")
 
     assert has_command_message(repository.pvegen(*BUILD), "build", "conflict_resolved", path="dist/small")
     repository.commit()
