@@ -11,7 +11,7 @@
 #   sh update.sh reboot      reboots the node
 #   sh update.sh back        checks the node and returns its guests; it also cancels an unfinished update
 #   sh update.sh back off    the same, but stopped guests stay off
-#   sh update.sh back force  the same, but despite an unhealthy Ceph, new verify failures or failed migrations
+#   sh update.sh back force  the same, but despite an unhealthy Ceph or SAN, new verify failures or failed migrations
 #   sh update.sh stop --node NAME  migrates or shuts down the guests of this node, NAME, and powers it off
 #   sh update.sh stop --all        shuts down all guests, and powers all nodes off
 #   sh update.sh start             after power-on, brings the guests back; it also cancels an unfinished stop
@@ -107,6 +107,8 @@ node_script=$(dirname "$0")/$here.sh
 {% include 'update/inspect/ceph.sh' %}
 
 {% include 'update/inspect/health.sh' %}
+
+{% include 'update/inspect/san.sh' %}
 
 {% include 'update/inspect/packages.sh' %}
 

@@ -5,14 +5,6 @@
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs={{ awk("disks/vdevs") }}
 
-# query_disks COMMAND...: prints the command's output, or ends with status 124 after 30 seconds. As in pve_answers, a
-# process that a dead disk blocks holds neither our lock nor the pipe of this function.
-query_disks() {
-    # shellcheck disable=SC2016 # for the inner shell
-    timeout 30 sh -c 'text=$("$@"); status=$?; printf "%s\n" "$text"; exit "$status"' sh "$@" \
-        </dev/null 2>/dev/null 7>&- 8>&- 9>&-
-}
-
 {!# read_fault sets $fault_id and $fault_text, and $fault_words to the number of arguments that it has used. The
     caller puts the details of the fault into $actual. Only the step "disks" deals with described pools. #!}
 # expect_of_pool [--fault ID TEXT] CONDITION ADVICE COMMAND...: reports a fault of a pool unless the command succeeds.

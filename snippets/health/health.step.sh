@@ -2,6 +2,7 @@ step_health() {
     # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
     # described pools, and the mount points of pools that only other nodes have; '' means none.
     expect_healthy_disks {{ own_pools | string }} {{ other_mount_points | string }}
+    expect_san_paths
 {% if packages_by == "dpkg" %}
     expect_finished_packages
 {% endif %}

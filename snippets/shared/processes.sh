@@ -1,7 +1,15 @@
-# The processes in /proc.
+# The processes in /proc, and those that a dead disk may block.
 
 # print_start_ticks PID: prints when the process started, in hundredths of a second since the boot, or nothing if it has
 # ended. That is field 22 in proc_pid_stat(5). The first two fields are cut off, because the name may contain spaces.
 print_start_ticks() {
     sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -s -d ' ' -f 20
+}
+
+# query_disks COMMAND...: prints the command's output, or ends with status 124 after 30 seconds. A process that a dead
+# disk blocks holds neither the pipe of this function, nor the locks and the log of a script (descriptors 7 to 9).
+query_disks() {
+    # shellcheck disable=SC2016 # for the inner shell
+    timeout 30 sh -c 'text=$("$@"); status=$?; printf "%s\n" "$text"; exit "$status"' sh "$@" \
+        </dev/null 2>/dev/null 7>&- 8>&- 9>&-
 }

@@ -25,7 +25,7 @@ read_arguments() {
                 ;;
             guests | packages | reboot | back | stop | start) action=$1 ;;
             # The script itself calls these on the other nodes, and the last two in its systemd units.
-            due | major | assessment | running | failures | resume | install | shutdown) action=$1 ;;
+            due | major | paths | assessment | running | failures | resume | install | shutdown) action=$1 ;;
             medium=*) wanted_medium=${1#*=} ;;
             # These are for `pvegen update`.
             preview | locate) action=$1 ;;
@@ -110,6 +110,7 @@ main() {
     require_own_cluster
     case $action in
         major) get_major_version; exit ;;
+        paths) report_san_devices; exit ;;
         preview) report_preview; exit ;;
         locate) report_guest_locations; exit ;;
         assessment | running | failures) "answer_$action"; exit ;;

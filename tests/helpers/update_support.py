@@ -44,7 +44,7 @@ class ScriptedNode:
         script = build_script(folder, tables, target=target, **described)
         script = script.replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={self.bin}:/usr/bin:/bin")
         script = re.sub(
-            r"/etc/|/root/update|(?<!pending)/boot|/dev/disk/|/lib/modules|/run/|/var/log/|/var/lib/pvegen[/-]|/var/lib/dkms|/usr/local/|/sys/class/|/proc/uptime|/proc/.*/boot_id",
+            r"/etc/|/root/update|(?<!pending)/boot|/dev/disk/|/lib/modules|/run/|/var/log/|/var/lib/pvegen[/-]|/var/lib/dkms|/usr/local/|/sys/class/|/sys/block/|/proc/self/mountinfo|/proc/uptime|/proc/.*/boot_id",
             rf"{self.root}\g<0>",
             script,
         )

@@ -24,11 +24,16 @@ run_guests() {
     failures=$(list_earlier_failures)
     require_memory_reports
     plan=$(plan_guests)
-    warnings=$(list_failure_warnings "$failures" && list_pending_network_changes)
+    warnings=$(
+        list_failure_warnings "$failures"
+        list_pending_network_changes
+        list_degraded_targets "$plan"
+    )
     confirm_plan "$plan" "$warnings"
     take_update_lock
     add_notes failure "$failures"
     add_notes module "$(list_loaded_dkms_modules)"
+    add_notes paths "$(list_working_paths)"
     pin_nic_names
     add_notes '' evacuated
     add_notes '' "$(list_running_guests | filter_guests was_started_normally)"
@@ -91,6 +96,7 @@ run_reboot() {
     add_link_files_to_initramfs
 {% endif %}
     add_notes confirmed "$warnings"
+    add_notes paths "$(list_working_paths)"
     # Any write may have activated a pool feature since "guests", even that of the initramfs.
     boot_problem=$(describe_boot_problem "$(get_next_kernel)")
     [ -z "$boot_problem" ] ||
@@ -136,6 +142,7 @@ run_back() {
     fi
     # These need no other node, and may be the router or the DNS server that the checks below depend on.
     start_local_guests
+    [ -n "$force" ] || require_noted_paths
     if ! wait_for 30 'the other nodes' are_all_nodes_online; then
         say "Offline nodes: $(list_offline_nodes). The update of the next node must wait for them."
     elif [ -z "$force" ] && is_evacuated; then

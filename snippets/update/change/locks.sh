@@ -27,6 +27,7 @@ run_exclusively() {
 #   failback SID      "back" has to enable this option of an HA resource again
 #   failure TEXT      verify reported this before the update
 #   module NAME       this DKMS module was loaded; the update may remove its package
+#   paths ID COUNT    this SAN device had that many working paths; the highest count applies
 #   confirmed TEXT    the administrator has accepted this warning
 #   downloaded FROM   the packages are in APT's cache
 #   reboot BOOT_ID TEXT   all_nodes.sh was about to end this boot, for this reason
