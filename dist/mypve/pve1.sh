@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fe11ae8f3b46d6a1770c16cd0b598f8528b2b6b3d4bcc48e4fffb6c7cec8d061'
+digest='abfa5691784001120a08c85623c3689557e322975fa76618d7abc7e1974828fc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -377,12 +377,13 @@ step_manager() {
     check_undescribed_backups # reports failed backup jobs, unless the step "backup" does
 }
 
-# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, that no guest has
-# failed to start at boot, and that the clock is synchronized. It changes nothing.
+# Tests the redundancy, mounts and free space of all used disks, the paths to a SAN, that HA can recover its guests,
+# that no guest has failed to start at boot, and that the clock is synchronized. It changes nothing.
 step_health() {
     # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
     # described pools, and the mount points of pools that only other nodes have; '' means none.
     expect_healthy_disks '' ''
+    expect_san_paths # reports each such device that has a failed path, or fewer paths than Proxmox VE expects
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     expect_time_source chronyd undescribed # reports a clock that has no source, or is far off
@@ -419,6 +420,7 @@ step_health() {
 #   quorum                        Quorum as a requirement
 #   quorum-options                Quorum options that were added to corosync.conf manually
 #   root-login                    Root login over SSH
+#   san-paths                     The paths to the SAN devices below the enabled storages
 #   storage-health       changes  Whether this node can use the storages of the cluster
 #   sysconfig                     ALT's settings in /etc/sysconfig, and its example configuration for corosync
 #   time-source                   The node's time source
@@ -2213,7 +2215,7 @@ do_clocks_agree() {
 
 # ---------------------------------------------------------------------------
 # The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health f4167d15463598905a20d08fbc3211889420e30534e58084af752f87e575725c
+# CHAPTER pool-health eb69fe5278dfd03d0cc2f2519b366e1a4306853fe2a6a9754c47ee3c8bb2ffa1
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -2272,14 +2274,6 @@ IsDevice {
     else print Vdev, Device
 }
 '
-
-# query_disks COMMAND...: prints the command's output, or ends with status 124 after 30 seconds. As in pve_answers, a
-# process that a dead disk blocks holds neither our lock nor the pipe of this function.
-query_disks() {
-    # shellcheck disable=SC2016 # for the inner shell
-    timeout 30 sh -c 'text=$("$@"); status=$?; printf "%s\n" "$text"; exit "$status"' sh "$@" \
-        </dev/null 2>/dev/null 7>&- 8>&- 9>&-
-}
 
 # expect_of_pool [--fault ID TEXT] CONDITION ADVICE COMMAND...: reports a fault of a pool unless the command succeeds.
 # For a described pool, it is a manual task.
@@ -2609,6 +2603,31 @@ does_sshd_listen() {
         { has_settings = 1; gsub(/[][]/, "", $2) }
         $2 == address ":" port || $2 == wildcard ":" port { is_listening = 1 }
         END { exit (has_settings && !is_listening) }'
+}
+
+# ---------------------------------------------------------------------------
+# The paths to the SAN devices below the enabled storages. Proxmox VE calls a storage active while one path works.
+# CHAPTER san-paths f03da66ad47c074ebd2a6d3268ccf0a7c177df414ea249f0ba42e3a7790d28a9
+
+# expect_san_paths: reports each such device that has a failed path, or fewer paths than Proxmox VE expects.
+expect_san_paths() {
+    if [ "$phase" != want ] || ! has_san; then return 0; fi
+    san_devices=$(list_san_devices "$node")
+    while read -r san_record san_id san_name working_paths expected_paths san_storages path_faults; do
+        if [ "$san_record" = silent ]; then
+            fail_or_warn health --fault "health.san_unknown|program=$san_id" "the paths to the SAN cannot be checked, because $san_id does not respond" '' 'Without multipathd, a failed path is never used again. Other programs hang while a device has no working path. See: systemctl status multipathd; multipath -ll'
+        elif [ "$san_record" != device ] || [ "$san_storages" = - ]; then
+            continue
+        elif [ "$working_paths" -lt "$expected_paths" ]; then
+            path_count="$working_paths of $expected_paths"
+            fail_or_warn health --fault "health.san|device=$san_name" "the SAN device $san_name has $path_count working paths" \
+                "$path_faults" "That affects these storages: $san_storages. Check the cables, the switches, and that the array admits this node. See: multipath -ll (for NVMe: nvme list-subsys)"
+        else
+            same "all known paths to the SAN device $san_name work ($working_paths)"
+        fi
+    done <<END
+$san_devices
+END
 }
 
 # ---------------------------------------------------------------------------
@@ -3625,6 +3644,17 @@ list_transfer_networks() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-query_disks 756584aea305188264b7f7b5da0794099d28c6db03461c3f120b5103277f8a0a
+
+# query_disks COMMAND...: prints the command's output, or ends with status 124 after 30 seconds. A process that a dead
+# disk blocks holds neither the pipe of this function, nor the locks and the log of a script (descriptors 7 to 9).
+query_disks() {
+    # shellcheck disable=SC2016 # for the inner shell
+    timeout 30 sh -c 'text=$("$@"); status=$?; printf "%s\n" "$text"; exit "$status"' sh "$@" \
+        </dev/null 2>/dev/null 7>&- 8>&- 9>&-
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-list_quorum_conflicts 3906f880861695e69b48defaeb8a52f8ea0237e55f64c04d4489defc1ba8911b
 
 # list_quorum_conflicts [join VOTES | remove NODE | qdevice] <COROSYNC.CONF: prints "FILE:LINE: OPTION: VALUE (EFFECT)"
@@ -3813,6 +3843,232 @@ format_replication_stop() {
         $2 == guest { commands = commands (commands == "" ? "" : "; ") "pvesr disable " $1 }
         END { if (commands != "") print commands }'
 }
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-has_san 9473f62aade804f7fdc6ccc0ddd5e6db534f8c61a026d27c13ae2df14b0eda37
+
+# has_san: returns whether this node has a SAN device. It starts no process.
+has_san() {
+    for san_file in /sys/block/dm-*/dm/uuid /sys/class/nvme/*/transport; do
+        read -r san_value 2>/dev/null <"$san_file" || continue
+        case $san_value in
+            mpath-* | tcp | rdma | fc) return 0 ;;
+            *) ;;
+        esac
+    done
+    return 1
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_san_devices 33bb6e4a4d315c3b2a032ca648690b44a4ccca383fb0c46075e8c939c3f65759
+
+# list_san_devices NODE: prints these records about this node, whose name is NODE:
+#   device ID NAME WORKING EXPECTED STORAGES FAULTS
+#       WORKING and EXPECTED count paths. STORAGES are the enabled storages on the device, with commas, or "-".
+#       FAULTS names the failed paths with their states. It lacks those that the kernel has removed or never found.
+#   silent PROGRAM
+#       this program has not answered, so the devices of a storage may be missing
+list_san_devices() {
+    print_san_facts | awk -v Node="$1" "$awk_san_paths$awk_san_users"
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-print_san_facts 406b43f073f971caae6f7fab3d52ec9c132416e224b4019225da4af6a46eb9d6
+
+# print_san_facts: prints the input of awk_san_paths and awk_san_users. Each line begins with its source.
+print_san_facts() {
+    {
+        read_storages | sed 's/^/storage /'
+        read_section_files storage.cfg multipath.cfg
+        sed 's/^/mount /' /proc/self/mountinfo
+    } 2>/dev/null
+    query_disks grep -H '' /sys/block/dm-*/dm/uuid /sys/block/dm-*/dm/name /sys/block/nvme*/device/subsysnqn \
+        /sys/class/nvme/*/transport /sys/class/nvme/*/subsysnqn /sys/class/nvme/*/state | sed 's/^/sysfs /'
+    san_answer=$(query_disks lsblk -n -r -p -o KNAME,PKNAME,MAJ:MIN,NAME,FSTYPE,LABEL)
+    print_san_answer lsblk "$?" "$san_answer"
+    # LVM may be absent, or complain about a disk that no storage uses.
+    san_answer=$(query_disks pvs --noheadings -o pv_major,pv_minor,vg_name)
+    print_san_answer pvs "$(($? == 124))" "$san_answer"
+    # Where multipathd has a socket unit, a query would start it.
+    san_answer=$(query_disks systemctl is-active -q multipathd &&
+        query_disks multipathd show paths raw format '%m|%w|%d|%t|%T|%n')
+    print_san_answer multipathd "$?" "$san_answer"
+    query_disks iscsiadm -m node | sed 's/^/portal /'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-print_san_answer db116fd407abed008f0fac9ad6c236c880aad92e4010416019b4b1f4ee569d9d
+
+# print_san_answer PROGRAM STATUS OUTPUT
+print_san_answer() {
+    if [ "$2" -eq 0 ]; then
+        printf '%s\n' "$3" | sed -n "s/^./$1 &/p"
+    else
+        printf 'silent %s\n' "$1"
+    fi
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-awk_san_paths 1549b5d0937a81433dbc7ed398a6397a8a1f5d7cf7528cecae44d4a5c981c3e1
+
+# awk_san_paths: reads the SAN devices and their paths. Ids[1..IdCount] are the devices, and DeviceOf[BLOCK] is the ID
+# for a block device such as /dev/dm-0. Name, Working, Total, Faults and Target (its iSCSI target) have an ID as index.
+# shellcheck disable=SC2016 # awk text
+awk_san_paths='
+    function add_device(id, name) {
+        if (!(id in Name)) Ids[++IdCount] = id
+        Name[id] = name
+    }
+    function add_path(id, path, state, is_working) {
+        Total[id]++
+        if (is_working) Working[id]++
+        else Faults[id] = Faults[id] (Faults[id] == "" ? " " : ", ") path " (" state ")"
+    }
+    # The text is FILE:CONTENT. The owner of the file is a block device or a controller.
+    function read_sysfs(text,    file, part, count, owner) {
+        file = substr(text, 1, index(text, ":") - 1)
+        count = split(file, part, "/")
+        owner = part[count - 1] ~ /^(dm|device)$/ ? part[count - 2] : part[count - 1]
+        if (!IsOwner[owner]++) Owners[++OwnerCount] = owner
+        Sysfs[owner, part[count]] = substr(text, length(file) + 2)
+    }
+    # The states of a controller are in nvme_sysfs_show_state in the kernel. They do not depend on ANA states.
+    function add_devices(    number, owner, id) {
+        for (number = 1; number <= OwnerCount; number++) {
+            owner = Owners[number]
+            id = Sysfs[owner, "subsysnqn"] ""
+            if (Sysfs[owner, "uuid"] ~ /^mpath-/) {
+                id = substr(Sysfs[owner, "uuid"], 7)
+                IsMap[id] = 1
+                add_device(id, Sysfs[owner, "name"] "")
+            } else if (Sysfs[owner, "transport"] ~ /^(tcp|rdma|fc)$/) {
+                add_device(id, id)
+                add_path(id, owner, Sysfs[owner, "state"] "", Sysfs[owner, "state"] == "live")
+            }
+            DeviceOf["/dev/" owner] = id
+        }
+    }
+    # The checker calls a standby path "ghost", and a non-optimized one "ready" (path_is_usable in PVE::Multipath).
+    # "i/o pending" means that its test is under way (snprint_chk_state in libmultipath).
+    # The fields are the map, its WWID, the path, its states in the kernel and by the checker, and its target.
+    function read_path(text,    field, is_working) {
+        if (split(text, field, "|") != 6 || field[1] ~ /^\[/) return
+        is_working = field[4] == "active" && field[5] ~ /^(ready|ghost|i.o pending)$/
+        add_path(field[2], field[3], field[4] ", " field[5], is_working)
+        Target[field[2]] = field[6]
+    }
+
+    $1 == "sysfs" && NF > 1 { read_sysfs(substr($0, 7)) }
+    $1 == "multipathd" { read_path(substr($0, 12)) }
+    $1 == "silent" { IsSilent[$2] = 1 }
+    END { add_devices() }
+'
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-awk_san_users 8eada0847caa7020059e906d81c3be0474ec01371abd7d0cfc231b39f5eed3c1
+
+# awk_san_users: finds the storages that rest on each SAN device, and prints the records of list_san_devices.
+# Blocks[HANDLE] lists the block devices with this name or number, or for "pool NAME" those of a ZFS pool. Below[BLOCK]
+# lists the block devices that BLOCK is built from, and Users[ID] the storages of a SAN device.
+# shellcheck disable=SC2016 # awk text
+awk_san_users='
+    function add_block(handle, block) { Blocks[handle] = Blocks[handle] " " block }
+    # In raw output, a single space separates the columns, even if they are empty.
+    function read_block(text,    field) {
+        split(text, field, "[ ]")
+        Below[field[1]] = Below[field[1]] " " field[2]
+        add_block(field[3], field[1])
+        add_block(field[4], field[1])
+        if (field[5] == "zfs_member") add_block("pool " field[6], field[1])
+    }
+    # A line of mountinfo is "ID PARENT MAJOR:MINOR ROOT MOUNT-POINT OPTIONS... - TYPE SOURCE OPTIONS"; see proc(5).
+    function read_mount(    path, after) {
+        split(substr($0, index($0, " - ") + 3), after, " ")
+        path = $6 == "/" ? "" : $6
+        gsub(/\\040/, " ", path)
+        MountNumber[path] = $4
+        MountSource[path] = after[1] == "zfs" ? get_pool_handle(after[2]) : after[2]
+    }
+    function get_pool_handle(dataset) {
+        sub(/\/.*/, "", dataset)
+        return "pool " dataset
+    }
+    function is_for_node(nodes) { return nodes ~ /^-?$/ || index("," nodes ",", "," Node ",") }
+
+    function use_device(id, storage) {
+        if (!IsUsedBy[id, storage]++) Users[id] = Users[id] (Users[id] == "" ? "" : ",") storage
+    }
+    function use_blocks(list, storage,    blocks, count) {
+        for (count = split(list, blocks, " "); count > 0; count--) {
+            if (IsVisited[blocks[count], storage]++) continue
+            if (blocks[count] in DeviceOf) use_device(DeviceOf[blocks[count]], storage)
+            use_blocks(Below[blocks[count]] "", storage)
+        }
+    }
+    function use_directory(path, storage) {
+        gsub(/\/+/, "/", path)
+        while (!(path in MountNumber) && sub(/\/[^\/]*$/, "", path)) continue
+        use_blocks(Blocks[MountNumber[path]] " " Blocks[MountSource[path]], storage)
+    }
+    # LVM cannot read a device without a working path, so a shared group that is missing may be on any such device.
+    function use_group(group, storage,    numbers, count, id) {
+        count = split(GroupNumbers[group], numbers, " ")
+        if (count == 0 && IsShared[storage]) for (id in Name) if (!Working[id]) use_device(id, storage)
+        for (; count > 0; count--) use_blocks(Blocks[numbers[count]] "", storage)
+    }
+    # With content "none", only the LUNs below other storages are used. Proxmox VE expects a path for each portal
+    # (multipath_lun_wwids in PVE::Storage::ISCSIPlugin).
+    function use_target(target, storage,    id) {
+        for (id in Target) {
+            if (Target[id] != target) continue
+            if (Option[storage, "content"] != "none") use_device(id, storage)
+            if (Option[storage, "managed-multipath"] == 1) expect_paths(id, PortalCount[target] + 0)
+        }
+    }
+    # The same holds for NVMe (namespace_luns in PVE::Multipath::Status).
+    function use_subsystem(id, storage,    portals) {
+        use_device(id, storage)
+        expect_paths(id, split(Option[storage, "portals"], portals, /[,; ]+/))
+    }
+    function use_storage(storage, type,    path) {
+        path = storage == "local" ? "/var/lib/vz" : Option[storage, "path"]
+        if (type == "dir" || type == "btrfs") {
+            use_directory(path "/images", storage)
+            use_directory(path "/dump", storage)
+        }
+        if (type == "lvm" || type == "lvmthin") use_group(Option[storage, "vgname"] "", storage)
+        if (type == "zfspool") use_blocks(Blocks[get_pool_handle(Option[storage, "pool"] "")] "", storage)
+        if (type == "iscsi") use_target(Option[storage, "target"] "", storage)
+        if (type == "nvmeof") use_subsystem(Option[storage, "subsysnqn"] "", storage)
+    }
+
+    function expect_paths(id, count) { if (count > Expected[id]) Expected[id] = count }
+    function print_device(id,    nodes) {
+        if (id in IsMap && "multipathd" in IsSilent) {
+            if (Users[id] != "" && !HasMissedMaps++) print "silent multipathd"
+            return
+        }
+        expect_paths(id, Total[id] ? Total[id] : 1)
+        nodes = WwidOption[id, "nodes"]
+        gsub(/[ ;]+/, ",", nodes)
+        if (is_for_node(nodes)) expect_paths(id, WwidOption[id, "paths-expected"] + 0)
+        print "device", id, Name[id], Working[id] + 0, Expected[id], (Users[id] == "" ? "-" : Users[id]) Faults[id]
+    }
+
+    # The records are those of read_storages and read_section_files.
+    $1 == "storage" && $5 == 1 && is_for_node($6) { Storages[++StorageCount] = $2; Type[$2] = $3; IsShared[$2] = $4 }
+    $1 == "storage.cfg" { Option[$2, $4] = substr($0, length($1 $2 $3 $4) + 5) }
+    $1 == "multipath.cfg" { WwidOption[$2, $4] = substr($0, length($1 $2 $3 $4) + 5) }
+    $1 == "mount" { read_mount() }
+    $1 == "lsblk" { read_block(substr($0, 7)) }
+    $1 == "pvs" { GroupNumbers[$4] = GroupNumbers[$4] " " $2 ":" $3 }
+    $1 == "portal" { PortalCount[$3]++ }
+    $1 == "silent" && $2 != "multipathd" { print }
+    END {
+        for (Number = 1; Number <= StorageCount; Number++) use_storage(Storages[Number], Type[Storages[Number]])
+        for (Number = 1; Number <= IdCount; Number++) print_device(Ids[Number])
+    }
+'
 
 # ---------------------------------------------------------------------------
 # CHAPTER shared-read_sections 13558e9809009634baf8db69655a659fdbcdd9d3edfa20e29d2d9fb5320a77ed

@@ -8,7 +8,7 @@
 #   sh update.sh reboot      reboots the node
 #   sh update.sh back        checks the node and returns its guests; it also cancels an unfinished update
 #   sh update.sh back off    the same, but stopped guests stay off
-#   sh update.sh back force  the same, but despite an unhealthy Ceph, new verify failures or failed migrations
+#   sh update.sh back force  the same, but despite an unhealthy Ceph or SAN, new verify failures or failed migrations
 #   sh update.sh stop --node NAME  migrates or shuts down the guests of this node, NAME, and powers it off
 #   sh update.sh stop --all        shuts down all guests, and powers all nodes off
 #   sh update.sh start             after power-on, brings the guests back; it also cancels an unfinished stop
@@ -72,11 +72,16 @@ run_guests() {
     failures=$(list_earlier_failures)
     require_memory_reports
     plan=$(plan_guests)
-    warnings=$(list_failure_warnings "$failures" && list_pending_network_changes)
+    warnings=$(
+        list_failure_warnings "$failures"
+        list_pending_network_changes
+        list_degraded_targets "$plan"
+    )
     confirm_plan "$plan" "$warnings"
     take_update_lock
     add_notes failure "$failures"
     add_notes module "$(list_loaded_dkms_modules)"
+    add_notes paths "$(list_working_paths)"
     pin_nic_names
     add_notes '' evacuated
     add_notes '' "$(list_running_guests | filter_guests was_started_normally)"
@@ -132,6 +137,7 @@ run_reboot() {
     rename_old_link_files
     add_link_files_to_initramfs
     add_notes confirmed "$warnings"
+    add_notes paths "$(list_working_paths)"
     # Any write may have activated a pool feature since "guests", even that of the initramfs.
     boot_problem=$(describe_boot_problem "$(get_next_kernel)")
     [ -z "$boot_problem" ] ||
@@ -177,6 +183,7 @@ run_back() {
     fi
     # These need no other node, and may be the router or the DNS server that the checks below depend on.
     start_local_guests
+    [ -n "$force" ] || require_noted_paths
     if ! wait_for 30 'the other nodes' are_all_nodes_online; then
         say "Offline nodes: $(list_offline_nodes). The update of the next node must wait for them."
     elif [ -z "$force" ] && is_evacuated; then
@@ -250,6 +257,7 @@ run_exclusively() {
 #   failback SID      "back" has to enable this option of an HA resource again
 #   failure TEXT      verify reported this before the update
 #   module NAME       this DKMS module was loaded; the update may remove its package
+#   paths ID COUNT    this SAN device had that many working paths; the highest count applies
 #   confirmed TEXT    the administrator has accepted this warning
 #   downloaded FROM   the packages are in APT's cache
 #   reboot BOOT_ID TEXT   all_nodes.sh was about to end this boot, for this reason
@@ -2806,6 +2814,72 @@ confirm_unfinished_installation() {
     confirm 'The guests will return to it.'
 }
 
+# The paths to the SAN devices below the storages. After a boot, a dead path is absent rather than failed, so verify may
+# not see it. The notes "paths ID COUNT" therefore record the paths that worked before.
+
+# report_san_devices: prints the records of list_san_devices for this node.
+report_san_devices() {
+    if has_san; then list_san_devices "$here"; fi
+}
+
+# list_working_paths: prints "ID COUNT" for each SAN device of a storage.
+list_working_paths() {
+    report_san_devices | awk '$1 == "device" && $6 != "-" { print $2, $4 }'
+}
+
+# describe_lost_paths: prints a line for each device with fewer working paths than were noted.
+describe_lost_paths() {
+    {
+        report_san_devices
+        list_notes paths | sed 's/^/noted /'
+    } | awk '
+        $1 == "silent" { print $2 " does not respond" }
+        $1 == "device" { name[$2] = $3; working[$2] = $4 }
+        $1 == "noted" && $3 > noted[$2] { noted[$2] = $3 }
+        END {
+            for (id in noted) {
+                count = working[id] + 0
+                if (count < noted[id]) print (id in name ? name[id] : id) ": " count " of " noted[id]
+            }
+        }' | sort
+}
+
+have_paths_returned() {
+    [ -z "$(describe_lost_paths)" ]
+}
+
+# require_noted_paths: waits for the paths, because pvestatd logs in to an iSCSI portal only after the boot.
+require_noted_paths() {
+    [ -n "$(list_notes paths)" ] || return 0
+    wait_for 300 'the paths to the SAN, for up to 5 minutes' have_paths_returned && return 0
+    fail "$here has fewer working paths to the SAN than before the update ($(describe_lost_paths | join_lines '; '))." \
+        "Check its cables and logins (see: multipath -ll; nvme list-subsys). Then run: $(format_command back)" \
+        "To return the guests anyway: $(format_command 'back force')"
+}
+
+# list_degraded_targets PLAN: prints a warning for each degraded SAN device of the nodes that may get a guest.
+list_degraded_targets() {
+    for san_node in $(list_plan_targets "$1"); do
+        on_node "$san_node" sh -s paths <"$0" 2>/dev/null | awk -v node="$san_node" '
+            BEGIN { start = "Warning: guests may move to " node ", " }
+            $1 == "silent" { print start "whose SAN paths are unknown, because " $2 " does not respond." }
+            $1 == "device" && $6 != "-" && $4 < $5 {
+                print start "which has " $4 " of " $5 " working paths to " $3 " (storage " $6 ")."
+            }'
+    done
+}
+
+# list_plan_targets PLAN: HA may select any other node.
+list_plan_targets() {
+    say "$1" | while read -r _ _ method targets _; do
+        case $method in
+            migrate | ha-request) say "$targets" | tr , '\n' ;;
+            ha-migrate) list_other_nodes ;;
+            *) ;;
+        esac
+    done | sort -u
+}
+
 # describe_packages: prints "KIND TEXT" for what this node needs. KIND is one of:
 #   -          nothing
 #   small      updates that can be installed while the guests run
@@ -4257,7 +4331,7 @@ read_arguments() {
                 ;;
             guests | packages | reboot | back | stop | start) action=$1 ;;
             # The script itself calls these on the other nodes, and the last two in its systemd units.
-            due | major | assessment | running | failures | resume | install | shutdown) action=$1 ;;
+            due | major | paths | assessment | running | failures | resume | install | shutdown) action=$1 ;;
             medium=*) wanted_medium=${1#*=} ;;
             # These are for `pvegen update`.
             preview | locate) action=$1 ;;
@@ -4338,6 +4412,7 @@ main() {
     require_own_cluster
     case $action in
         major) get_major_version; exit ;;
+        paths) report_san_devices; exit ;;
         preview) report_preview; exit ;;
         locate) report_guest_locations; exit ;;
         assessment | running | failures) "answer_$action"; exit ;;
@@ -5512,6 +5587,222 @@ awk_obstacles='
     END { if (is_replicated[GuestId] && !has_replica[GuestId, node]) report_offline("replication") }
 '
 
+# query_disks COMMAND...: prints the command's output, or ends with status 124 after 30 seconds. A process that a dead
+# disk blocks holds neither the pipe of this function, nor the locks and the log of a script (descriptors 7 to 9).
+query_disks() {
+    # shellcheck disable=SC2016 # for the inner shell
+    timeout 30 sh -c 'text=$("$@"); status=$?; printf "%s\n" "$text"; exit "$status"' sh "$@" \
+        </dev/null 2>/dev/null 7>&- 8>&- 9>&-
+}
+
+# has_san: returns whether this node has a SAN device. It starts no process.
+has_san() {
+    for san_file in /sys/block/dm-*/dm/uuid /sys/class/nvme/*/transport; do
+        read -r san_value 2>/dev/null <"$san_file" || continue
+        case $san_value in
+            mpath-* | tcp | rdma | fc) return 0 ;;
+            *) ;;
+        esac
+    done
+    return 1
+}
+
+# list_san_devices NODE: prints these records about this node, whose name is NODE:
+#   device ID NAME WORKING EXPECTED STORAGES FAULTS
+#       WORKING and EXPECTED count paths. STORAGES are the enabled storages on the device, with commas, or "-".
+#       FAULTS names the failed paths with their states. It lacks those that the kernel has removed or never found.
+#   silent PROGRAM
+#       this program has not answered, so the devices of a storage may be missing
+list_san_devices() {
+    print_san_facts | awk -v Node="$1" "$awk_san_paths$awk_san_users"
+}
+
+# print_san_facts: prints the input of awk_san_paths and awk_san_users. Each line begins with its source.
+print_san_facts() {
+    {
+        read_storages | sed 's/^/storage /'
+        read_section_files storage.cfg multipath.cfg
+        sed 's/^/mount /' /proc/self/mountinfo
+    } 2>/dev/null
+    query_disks grep -H '' /sys/block/dm-*/dm/uuid /sys/block/dm-*/dm/name /sys/block/nvme*/device/subsysnqn \
+        /sys/class/nvme/*/transport /sys/class/nvme/*/subsysnqn /sys/class/nvme/*/state | sed 's/^/sysfs /'
+    san_answer=$(query_disks lsblk -n -r -p -o KNAME,PKNAME,MAJ:MIN,NAME,FSTYPE,LABEL)
+    print_san_answer lsblk "$?" "$san_answer"
+    # LVM may be absent, or complain about a disk that no storage uses.
+    san_answer=$(query_disks pvs --noheadings -o pv_major,pv_minor,vg_name)
+    print_san_answer pvs "$(($? == 124))" "$san_answer"
+    # Where multipathd has a socket unit, a query would start it.
+    san_answer=$(query_disks systemctl is-active -q multipathd &&
+        query_disks multipathd show paths raw format '%m|%w|%d|%t|%T|%n')
+    print_san_answer multipathd "$?" "$san_answer"
+    query_disks iscsiadm -m node | sed 's/^/portal /'
+}
+
+# print_san_answer PROGRAM STATUS OUTPUT
+print_san_answer() {
+    if [ "$2" -eq 0 ]; then
+        printf '%s\n' "$3" | sed -n "s/^./$1 &/p"
+    else
+        printf 'silent %s\n' "$1"
+    fi
+}
+
+# awk_san_paths: reads the SAN devices and their paths. Ids[1..IdCount] are the devices, and DeviceOf[BLOCK] is the ID
+# for a block device such as /dev/dm-0. Name, Working, Total, Faults and Target (its iSCSI target) have an ID as index.
+# shellcheck disable=SC2016 # awk text
+awk_san_paths='
+    function add_device(id, name) {
+        if (!(id in Name)) Ids[++IdCount] = id
+        Name[id] = name
+    }
+    function add_path(id, path, state, is_working) {
+        Total[id]++
+        if (is_working) Working[id]++
+        else Faults[id] = Faults[id] (Faults[id] == "" ? " " : ", ") path " (" state ")"
+    }
+    # The text is FILE:CONTENT. The owner of the file is a block device or a controller.
+    function read_sysfs(text,    file, part, count, owner) {
+        file = substr(text, 1, index(text, ":") - 1)
+        count = split(file, part, "/")
+        owner = part[count - 1] ~ /^(dm|device)$/ ? part[count - 2] : part[count - 1]
+        if (!IsOwner[owner]++) Owners[++OwnerCount] = owner
+        Sysfs[owner, part[count]] = substr(text, length(file) + 2)
+    }
+    # The states of a controller are in nvme_sysfs_show_state in the kernel. They do not depend on ANA states.
+    function add_devices(    number, owner, id) {
+        for (number = 1; number <= OwnerCount; number++) {
+            owner = Owners[number]
+            id = Sysfs[owner, "subsysnqn"] ""
+            if (Sysfs[owner, "uuid"] ~ /^mpath-/) {
+                id = substr(Sysfs[owner, "uuid"], 7)
+                IsMap[id] = 1
+                add_device(id, Sysfs[owner, "name"] "")
+            } else if (Sysfs[owner, "transport"] ~ /^(tcp|rdma|fc)$/) {
+                add_device(id, id)
+                add_path(id, owner, Sysfs[owner, "state"] "", Sysfs[owner, "state"] == "live")
+            }
+            DeviceOf["/dev/" owner] = id
+        }
+    }
+    # The checker calls a standby path "ghost", and a non-optimized one "ready" (path_is_usable in PVE::Multipath).
+    # "i/o pending" means that its test is under way (snprint_chk_state in libmultipath).
+    # The fields are the map, its WWID, the path, its states in the kernel and by the checker, and its target.
+    function read_path(text,    field, is_working) {
+        if (split(text, field, "|") != 6 || field[1] ~ /^\[/) return
+        is_working = field[4] == "active" && field[5] ~ /^(ready|ghost|i.o pending)$/
+        add_path(field[2], field[3], field[4] ", " field[5], is_working)
+        Target[field[2]] = field[6]
+    }
+
+    $1 == "sysfs" && NF > 1 { read_sysfs(substr($0, 7)) }
+    $1 == "multipathd" { read_path(substr($0, 12)) }
+    $1 == "silent" { IsSilent[$2] = 1 }
+    END { add_devices() }
+'
+
+# awk_san_users: finds the storages that rest on each SAN device, and prints the records of list_san_devices.
+# Blocks[HANDLE] lists the block devices with this name or number, or for "pool NAME" those of a ZFS pool. Below[BLOCK]
+# lists the block devices that BLOCK is built from, and Users[ID] the storages of a SAN device.
+# shellcheck disable=SC2016 # awk text
+awk_san_users='
+    function add_block(handle, block) { Blocks[handle] = Blocks[handle] " " block }
+    # In raw output, a single space separates the columns, even if they are empty.
+    function read_block(text,    field) {
+        split(text, field, "[ ]")
+        Below[field[1]] = Below[field[1]] " " field[2]
+        add_block(field[3], field[1])
+        add_block(field[4], field[1])
+        if (field[5] == "zfs_member") add_block("pool " field[6], field[1])
+    }
+    # A line of mountinfo is "ID PARENT MAJOR:MINOR ROOT MOUNT-POINT OPTIONS... - TYPE SOURCE OPTIONS"; see proc(5).
+    function read_mount(    path, after) {
+        split(substr($0, index($0, " - ") + 3), after, " ")
+        path = $6 == "/" ? "" : $6
+        gsub(/\\040/, " ", path)
+        MountNumber[path] = $4
+        MountSource[path] = after[1] == "zfs" ? get_pool_handle(after[2]) : after[2]
+    }
+    function get_pool_handle(dataset) {
+        sub(/\/.*/, "", dataset)
+        return "pool " dataset
+    }
+    function is_for_node(nodes) { return nodes ~ /^-?$/ || index("," nodes ",", "," Node ",") }
+
+    function use_device(id, storage) {
+        if (!IsUsedBy[id, storage]++) Users[id] = Users[id] (Users[id] == "" ? "" : ",") storage
+    }
+    function use_blocks(list, storage,    blocks, count) {
+        for (count = split(list, blocks, " "); count > 0; count--) {
+            if (IsVisited[blocks[count], storage]++) continue
+            if (blocks[count] in DeviceOf) use_device(DeviceOf[blocks[count]], storage)
+            use_blocks(Below[blocks[count]] "", storage)
+        }
+    }
+    function use_directory(path, storage) {
+        gsub(/\/+/, "/", path)
+        while (!(path in MountNumber) && sub(/\/[^\/]*$/, "", path)) continue
+        use_blocks(Blocks[MountNumber[path]] " " Blocks[MountSource[path]], storage)
+    }
+    # LVM cannot read a device without a working path, so a shared group that is missing may be on any such device.
+    function use_group(group, storage,    numbers, count, id) {
+        count = split(GroupNumbers[group], numbers, " ")
+        if (count == 0 && IsShared[storage]) for (id in Name) if (!Working[id]) use_device(id, storage)
+        for (; count > 0; count--) use_blocks(Blocks[numbers[count]] "", storage)
+    }
+    # With content "none", only the LUNs below other storages are used. Proxmox VE expects a path for each portal
+    # (multipath_lun_wwids in PVE::Storage::ISCSIPlugin).
+    function use_target(target, storage,    id) {
+        for (id in Target) {
+            if (Target[id] != target) continue
+            if (Option[storage, "content"] != "none") use_device(id, storage)
+            if (Option[storage, "managed-multipath"] == 1) expect_paths(id, PortalCount[target] + 0)
+        }
+    }
+    # The same holds for NVMe (namespace_luns in PVE::Multipath::Status).
+    function use_subsystem(id, storage,    portals) {
+        use_device(id, storage)
+        expect_paths(id, split(Option[storage, "portals"], portals, /[,; ]+/))
+    }
+    function use_storage(storage, type,    path) {
+        path = storage == "local" ? "/var/lib/vz" : Option[storage, "path"]
+        if (type == "dir" || type == "btrfs") {
+            use_directory(path "/images", storage)
+            use_directory(path "/dump", storage)
+        }
+        if (type == "lvm" || type == "lvmthin") use_group(Option[storage, "vgname"] "", storage)
+        if (type == "zfspool") use_blocks(Blocks[get_pool_handle(Option[storage, "pool"] "")] "", storage)
+        if (type == "iscsi") use_target(Option[storage, "target"] "", storage)
+        if (type == "nvmeof") use_subsystem(Option[storage, "subsysnqn"] "", storage)
+    }
+
+    function expect_paths(id, count) { if (count > Expected[id]) Expected[id] = count }
+    function print_device(id,    nodes) {
+        if (id in IsMap && "multipathd" in IsSilent) {
+            if (Users[id] != "" && !HasMissedMaps++) print "silent multipathd"
+            return
+        }
+        expect_paths(id, Total[id] ? Total[id] : 1)
+        nodes = WwidOption[id, "nodes"]
+        gsub(/[ ;]+/, ",", nodes)
+        if (is_for_node(nodes)) expect_paths(id, WwidOption[id, "paths-expected"] + 0)
+        print "device", id, Name[id], Working[id] + 0, Expected[id], (Users[id] == "" ? "-" : Users[id]) Faults[id]
+    }
+
+    # The records are those of read_storages and read_section_files.
+    $1 == "storage" && $5 == 1 && is_for_node($6) { Storages[++StorageCount] = $2; Type[$2] = $3; IsShared[$2] = $4 }
+    $1 == "storage.cfg" { Option[$2, $4] = substr($0, length($1 $2 $3 $4) + 5) }
+    $1 == "multipath.cfg" { WwidOption[$2, $4] = substr($0, length($1 $2 $3 $4) + 5) }
+    $1 == "mount" { read_mount() }
+    $1 == "lsblk" { read_block(substr($0, 7)) }
+    $1 == "pvs" { GroupNumbers[$4] = GroupNumbers[$4] " " $2 ":" $3 }
+    $1 == "portal" { PortalCount[$3]++ }
+    $1 == "silent" && $2 != "multipathd" { print }
+    END {
+        for (Number = 1; Number <= StorageCount; Number++) use_storage(Storages[Number], Type[Storages[Number]])
+        for (Number = 1; Number <= IdCount; Number++) print_device(Ids[Number])
+    }
+'
+
 # awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
 # is empty on a header. An option without a value is a boolean that is set, and an empty line ends a section
 # (parse_config and check_value in PVE::SectionConfig). A header is "TYPE: ID". A mapping has only the ID, and gets the
@@ -5545,6 +5836,16 @@ awk_sections='
 read_sections() {
     [ -r "$1" ] || return 0
     awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+}
+
+# read_section_files NAME...: prints the records of read_sections for these files in /etc/pve, each after its NAME.
+read_section_files() {
+    # Replace each name by the arguments for awk.
+    for section_file in "$@"; do
+        shift
+        if [ -r "/etc/pve/$section_file" ]; then set -- "$@" "name=$section_file" "/etc/pve/$section_file"; fi
+    done
+    awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$@" </dev/null
 }
 
 # list_stops: prints the name of a node that is stopped, and "all_nodes" if the whole cluster is.

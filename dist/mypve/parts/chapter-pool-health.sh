@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health f4167d15463598905a20d08fbc3211889420e30534e58084af752f87e575725c
+# CHAPTER pool-health eb69fe5278dfd03d0cc2f2519b366e1a4306853fe2a6a9754c47ee3c8bb2ffa1
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -59,14 +59,6 @@ IsDevice {
     else print Vdev, Device
 }
 '
-
-# query_disks COMMAND...: prints the command's output, or ends with status 124 after 30 seconds. As in pve_answers, a
-# process that a dead disk blocks holds neither our lock nor the pipe of this function.
-query_disks() {
-    # shellcheck disable=SC2016 # for the inner shell
-    timeout 30 sh -c 'text=$("$@"); status=$?; printf "%s\n" "$text"; exit "$status"' sh "$@" \
-        </dev/null 2>/dev/null 7>&- 8>&- 9>&-
-}
 
 # expect_of_pool [--fault ID TEXT] CONDITION ADVICE COMMAND...: reports a fault of a pool unless the command succeeds.
 # For a described pool, it is a manual task.

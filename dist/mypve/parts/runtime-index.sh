@@ -25,6 +25,7 @@
 #   quorum                        Quorum as a requirement
 #   quorum-options                Quorum options that were added to corosync.conf manually
 #   root-login                    Root login over SSH
+#   san-paths                     The paths to the SAN devices below the enabled storages
 #   storage-health       changes  Whether this node can use the storages of the cluster
 #   sysconfig                     ALT's settings in /etc/sysconfig, and its example configuration for corosync
 #   time-source                   The node's time source

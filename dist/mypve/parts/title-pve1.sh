@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fe11ae8f3b46d6a1770c16cd0b598f8528b2b6b3d4bcc48e4fffb6c7cec8d061'
+digest='abfa5691784001120a08c85623c3689557e322975fa76618d7abc7e1974828fc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5912f6ddae4c8591e8958aeb5d4a6b4158273ab4459f3f4277720587d0c4ad45'
+digest='8baa0e72f597c76b8d38cfba4056fb2a494c6f98e3ab868657596d0618e8d591'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4d2da95621524f7e716aacb25c2880f62fcd344f515846f696c8ab7720cceaee'
+digest='7b423b68db6d58736885b40bbed8f668f747f433a6452e5ddcee7fec7adac1b3'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -18,7 +18,6 @@ from .machine import FASTER, build_qemu_command
 from .qemu_node import PATIENT, QemuNode, create_system_disk
 
 DISK_SIZE = 4 << 30  # A thin pool needs 2 GiB for its metadata and their spare copy.
-_SLOW_UNITS = ("networking.service", "pvebanner.service", "getty.target")
 _AGENT_UNIT = """\
 [Unit]
 Wants=pve-cluster.service zfs.target dbus.service
@@ -57,6 +56,8 @@ class PveNode(QemuNode):
     PROGRAMS: tuple[str, ...] = (
         "zpool", "zfs", "zdb", "lvm", "mkfs.ext4", "mkfs.xfs", "mkfs.btrfs", "sgdisk", "modprobe",
     )  # fmt: skip
+    MASKED_UNITS: tuple[str, ...] = ("networking.service", "pvebanner.service", "getty.target")
+    """These slow units start only `with_services`."""
 
     def __init__(self, folder: Path, serials: Sequence[str] = (), *, with_services: bool = False) -> None:
         """Creates the disks. `with_services` boots the network and all services, which takes much longer."""
@@ -66,11 +67,18 @@ class PveNode(QemuNode):
         super().__init__(folder)
         self._serials = serials
         self._parameters = f"console=ttyS0 loglevel=3 panic=-1 rw net.ifnames=0 {FASTER} {PATIENT}"
-        self._parameters += "".join(f" systemd.mask={unit}" for unit in (() if with_services else _SLOW_UNITS))
-        _create_system_disk(root.path, folder, with_services=with_services)
+        self._parameters += "".join(f" systemd.mask={unit}" for unit in (() if with_services else self.MASKED_UNITS))
+        self._root, self._with_services = root.path, with_services
+        self.erase_system()
         for serial in serials:
             with (folder / f"{serial}.disk").open("xb") as disk:
                 disk.truncate(DISK_SIZE)
+
+    def erase_system(self) -> None:
+        """Cuts the power, and puts a fresh copy of the root onto the system disk."""
+        self.cut_power()
+        (self._folder / "system.disk").unlink(missing_ok=True)
+        _create_system_disk(self._root, self._folder, with_services=self._with_services)
 
     def boot(self) -> None:
         super().boot()

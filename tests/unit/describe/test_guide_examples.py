@@ -53,6 +53,13 @@ def test_each_example_composes_by_itself(page: str) -> None:
 
 
 @pytest.mark.not_quick
+def test_san_examples_compose_into_one_cluster() -> None:
+    connection, volume_group = read_examples("san.md")
+    connection["storage"] += volume_group["storage"]
+    assert_composes(connection | {"format": 3, "network": {"nic": "eno1"}}, "pve-9")
+
+
+@pytest.mark.not_quick
 def test_ceph_examples_compose_into_one_cluster() -> None:
     cluster, disk, db_device, pools, erasure, options, file_system = read_examples("ceph.md")
     cluster["node"][0]["osd"] = disk["node"]["osd"] + db_device["node"]["osd"]
