@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b90067179128276ec3ab6bd2f114434cdb2085d2c492e8695ac3f29bb83cef74'
+digest='8c026d2774563a4b0c9738f64f1e51a648d6ff746ce5c9775e57ccfc74dd0c8b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -2112,7 +2112,7 @@ format_pvesm_add() {
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining aba3989fcdfe61a6fd43c0f0ce866cee6cc98396923a720abde2981c5ac30dc7
+# CHAPTER joining 73285d16ef32d3f400436c8a799ea8862e0889a38ce55b43d3d98fb3ba063833
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -2280,7 +2280,8 @@ find /etc/pve/nodes/$node -name '*.conf'
 awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
 awk -F : '\$1 ~ /^ *enable/ { print "firewall-enable", \$2 + 0 }' /etc/pve/firewall/cluster.fw 2>/dev/null
 awk -F : '\$1 ~ /^ *nftables/ { print "firewall-nftables", \$2 + 0 }' /etc/pve/nodes/$node/host.fw 2>/dev/null
-echo ceph-fsid \$({ sed -n 's/^[[:blank:]]*fsid *= *//p' /etc/pve/ceph.conf; echo none; } 2>/dev/null | head -n 1 | cut -c 1-36)
+fsid=\$(sed -n 's/^[[:blank:]]*fsid[[:blank:]]*=[[:blank:]]*\([0-9a-f-]*\).*/\1/p' /etc/pve/ceph.conf 2>/dev/null)
+[ ! -e /etc/pve/corosync.conf ] || echo "ceph-fsid \${fsid:-none}"
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END

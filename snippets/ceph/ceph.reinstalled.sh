@@ -19,7 +19,7 @@ may_be_own_fsid() {
 }
 
 # is_judged_after_join: returns whether the parsed volume may be of the Ceph that this node has yet to join. Only the
-# OSD map can tell whether it is in use, and by which node.
+# OSD map shows whether it is in use, and by which node.
 is_judged_after_join() {
     is_waiting_for_join && { [ -z "$osd_cluster" ] || may_be_own_fsid "$osd_cluster"; }
 }

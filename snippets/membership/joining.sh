@@ -176,7 +176,8 @@ find /etc/pve/nodes/$node -name '*.conf'
 awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
 awk -F : '\$1 ~ /^ *enable/ { print "firewall-enable", \$2 + 0 }' /etc/pve/firewall/cluster.fw 2>/dev/null
 awk -F : '\$1 ~ /^ *nftables/ { print "firewall-nftables", \$2 + 0 }' /etc/pve/nodes/$node/host.fw 2>/dev/null
-echo ceph-fsid \$({ sed -n 's/^[[:blank:]]*fsid *= *//p' /etc/pve/ceph.conf; echo none; } 2>/dev/null | head -n 1 | cut -c 1-36)
+fsid=\$(sed -n 's/^[[:blank:]]*fsid[[:blank:]]*=[[:blank:]]*\([0-9a-f-]*\).*/\1/p' /etc/pve/ceph.conf 2>/dev/null)
+[ ! -e /etc/pve/corosync.conf ] || echo "ceph-fsid \${fsid:-none}"
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END

@@ -9,7 +9,7 @@
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining aba3989fcdfe61a6fd43c0f0ce866cee6cc98396923a720abde2981c5ac30dc7
+# CHAPTER joining 73285d16ef32d3f400436c8a799ea8862e0889a38ce55b43d3d98fb3ba063833
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -177,7 +177,8 @@ find /etc/pve/nodes/$node -name '*.conf'
 awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
 awk -F : '\$1 ~ /^ *enable/ { print "firewall-enable", \$2 + 0 }' /etc/pve/firewall/cluster.fw 2>/dev/null
 awk -F : '\$1 ~ /^ *nftables/ { print "firewall-nftables", \$2 + 0 }' /etc/pve/nodes/$node/host.fw 2>/dev/null
-echo ceph-fsid \$({ sed -n 's/^[[:blank:]]*fsid *= *//p' /etc/pve/ceph.conf; echo none; } 2>/dev/null | head -n 1 | cut -c 1-36)
+fsid=\$(sed -n 's/^[[:blank:]]*fsid[[:blank:]]*=[[:blank:]]*\([0-9a-f-]*\).*/\1/p' /etc/pve/ceph.conf 2>/dev/null)
+[ ! -e /etc/pve/corosync.conf ] || echo "ceph-fsid \${fsid:-none}"
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END
