@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='abfa5691784001120a08c85623c3689557e322975fa76618d7abc7e1974828fc'
+digest='57b3a70601ad907b7746437eae60fe20200b82aac509445d3f14b3692c8389af'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1970,7 +1970,7 @@ is_api_port_rejected() {
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests c779c5d67609cf73f8f955b46c5d0d29ccf23103e79546fc595891826016b45c
+# CHAPTER orphaned-guests a93d515768f1f6da4f476171db9c192b1ab8d9afa3b872f4816840d5df9d833b
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -2079,7 +2079,9 @@ select_lost_volumes() {
         if [ -z "$own_volume" ]; then continue; fi
         stored_volumes=$(timeout -k 10 60 pvesm list "${own_volume%%:*}" 2>/dev/null </dev/null) || continue
         printf '%s\n' "$stored_volumes" | awk -v volume="$own_volume" '
-            $1 == volume { is_found = 1 }
+            # A linked clone may be listed with or without its base volume.
+            function get_name(id) { sub(/.*[:\/]/, "", id); return id }
+            get_name($1) == get_name(volume) { is_found = 1 }
             END { if (!is_found) print volume }'
     done
 }

@@ -33,7 +33,9 @@ select_lost_volumes() {
         if [ -z "$own_volume" ]; then continue; fi
         stored_volumes=$(timeout -k 10 60 pvesm list "${own_volume%%:*}" 2>/dev/null </dev/null) || continue
         printf '%s\n' "$stored_volumes" | awk -v volume="$own_volume" '
-            $1 == volume { is_found = 1 }
+            # A linked clone may be listed with or without its base volume.
+            function get_name(id) { sub(/.*[:\/]/, "", id); return id }
+            get_name($1) == get_name(volume) { is_found = 1 }
             END { if (!is_found) print volume }'
     done
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8c026d2774563a4b0c9738f64f1e51a648d6ff746ce5c9775e57ccfc74dd0c8b'
+digest='6081012c588514cb646152cd33f83458d2061142aea95f6859cd02c1d8127e35'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ee9901db8511f8d046a81bcb7834dc193bd17c5f66bfa3da33827daae5d8e63d'
+digest='d01b993b2a038c7500f390f02dd14a92b4fda389827649c440510e0404f6bfb3'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f3c614e766efb531496b594329654a136e04ebbbd5e3049596eb7340f89a14d7'
+digest='9e2d12a46db2eb7a6cd2d422421eb5345e074ffe3fd5b91184084534b4163111'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -100,7 +100,9 @@ def advise_on_replicated_guest(functions: str, folder: Path, volumes: Sequence[s
     return verify(functions, folder, "pve1", "pve2", "pve3")
 
 
-@pytest.mark.parametrize("volumes", [DISKS, None], ids=["intact", "not listable"])
+@pytest.mark.parametrize(
+    "volumes", [DISKS, ("tank:base-9-disk-0/vm-100-disk-0", DISKS[1]), None], ids=["intact", "clone", "not listable"]
+)
 def test_a_replicated_guest_returns_to_disks_that_are_not_known_to_be_lost(
     functions: str, tmp_path: Path, volumes: Sequence[str] | None
 ) -> None:
