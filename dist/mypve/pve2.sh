@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6081012c588514cb646152cd33f83458d2061142aea95f6859cd02c1d8127e35'
+digest='88fcf6a6c21684500283721fe1e5bb12ff3b8c2b1bdd7430faa8cee52c089548'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3757,7 +3757,7 @@ expect_healthy_thin_pool() {
 
 # ---------------------------------------------------------------------------
 # Quorum as a requirement. Without it /etc/pve is read-only, and a run would stop after its local changes.
-# CHAPTER quorum fdf1b0b30718caf342b20988727a55a0202b4d125fba2906def67195757378ab
+# CHAPTER quorum 5f932563f3bd6a048885fdb76adaf6ed9574b4bb0e4bd63bc9818280c20d8475
 
 # need_quorum: requires that this node does not lack quorum because other members are offline. It is tested once in a
 # run. Other causes, such as a stopped corosync, are left to the steps that repair them.
@@ -3788,7 +3788,7 @@ advise_on_absent_members() {
     done
     if [ -n "$is_any_member_off" ]; then printf '%s\n' 'Start the members that are off, or repair their network. For a dead node, follow docs/dead-cluster.md, which begins with: sh dead_cluster.sh'; fi
     if [ -n "$running_members" ]; then
-        printf '%s\n' "These members answer pings, but corosync does not reach them: ${running_members# }. Check that corosync runs there, and that UDP ports 5404 to 5412 are open between the nodes. See on each node: pvecm status; journalctl -b -u corosync."" $removed_do"
+        printf '%s\n' "These members answer pings, but corosync does not reach them: ${running_members# }. Check that corosync runs there, and that UDP ports 5404 to 5412 are open between the nodes. See on each node: pvecm status; journalctl -b -u corosync. If they were reinstalled, run here: sh dead_cluster.sh."" $removed_do"
     fi
 }
 
@@ -5598,7 +5598,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet a1b98ff3f76081f96c1c86ce88de6e3165a83d9e9a635ce827a0abdd4a849025
+# RUNTIME 0.14.0 etcnet c0220c93f5e947c8bfb7f88b58615146a110d40b9d55a894fe262c2ce60db83f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11211,7 +11211,7 @@ need_member_address() {
 }
 
 # Advice for a node that has been removed from its cluster.
-removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
+removed_do="If $node was removed from its cluster (the other nodes have quorum, and do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
 
 # --- The effective settings of sshd
 # SETTINGS are the output of "sshd -T": lines "keyword value", with the keyword in lower case. A "blocker" is a line

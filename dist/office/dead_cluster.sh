@@ -144,6 +144,13 @@ advise_on_isolation() {
     say "Never force quorum on this node: its guests may already be running on$quorate."
 }
 
+# advise_on_reinstalled_nodes: a reinstalled node responds, but rejects the login, and its corosync never returns.
+advise_on_reinstalled_nodes() {
+    [ -n "$unknown" ] || return 0
+    say '' "The login failed on$unknown, as it does after a reinstallation. Only if that is the cause, power off$unknown, and run:" \
+        "  sh dead_cluster.sh quorum$unknown$off" 'Then start the reinstalled nodes, and run: pvegen apply'
+}
+
 diagnose() {
     survey_nodes
     say "Node $here, cluster $cluster" "  up, with quorum:   ${quorate:- no other node}" "  up, no quorum:     ${on:- no other node}" \
@@ -172,9 +179,11 @@ diagnose() {
     elif [ -n "$off" ]; then
         say "First start the nodes that are off:$off. Once enough are up, the cluster recovers automatically, and nothing is lost." \
             'Only if they cannot be started today, and you have verified that they are powered off:' "  sh dead_cluster.sh quorum$off"
+        advise_on_reinstalled_nodes
     else
         say 'All nodes are up, but cannot reach each other. Repair the network between them (corosync-cfgtool -s), then run on each:' \
             '  systemctl restart corosync'
+        advise_on_reinstalled_nodes
     fi
     return 1
 }

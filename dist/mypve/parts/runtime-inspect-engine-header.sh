@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet a1b98ff3f76081f96c1c86ce88de6e3165a83d9e9a635ce827a0abdd4a849025
+# RUNTIME 0.14.0 etcnet c0220c93f5e947c8bfb7f88b58615146a110d40b9d55a894fe262c2ce60db83f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6081012c588514cb646152cd33f83458d2061142aea95f6859cd02c1d8127e35'
+digest='88fcf6a6c21684500283721fe1e5bb12ff3b8c2b1bdd7430faa8cee52c089548'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Quorum as a requirement. Without it /etc/pve is read-only, and a run would stop after its local changes.
-# CHAPTER quorum fdf1b0b30718caf342b20988727a55a0202b4d125fba2906def67195757378ab
+# CHAPTER quorum 5f932563f3bd6a048885fdb76adaf6ed9574b4bb0e4bd63bc9818280c20d8475
 
 # need_quorum: requires that this node does not lack quorum because other members are offline. It is tested once in a
 # run. Other causes, such as a stopped corosync, are left to the steps that repair them.
@@ -31,7 +31,7 @@ advise_on_absent_members() {
     done
     if [ -n "$is_any_member_off" ]; then printf '%s\n' 'Start the members that are off, or repair their network. For a dead node, follow docs/dead-cluster.md, which begins with: sh dead_cluster.sh'; fi
     if [ -n "$running_members" ]; then
-        printf '%s\n' "These members answer pings, but corosync does not reach them: ${running_members# }. Check that corosync runs there, and that UDP ports 5404 to 5412 are open between the nodes. See on each node: pvecm status; journalctl -b -u corosync."" $removed_do"
+        printf '%s\n' "These members answer pings, but corosync does not reach them: ${running_members# }. Check that corosync runs there, and that UDP ports 5404 to 5412 are open between the nodes. See on each node: pvecm status; journalctl -b -u corosync. If they were reinstalled, run here: sh dead_cluster.sh."" $removed_do"
     fi
 }
 

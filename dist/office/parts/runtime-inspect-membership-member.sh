@@ -107,5 +107,5 @@ need_member_address() {
 }
 
 # Advice for a node that has been removed from its cluster.
-removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
+removed_do="If $node was removed from its cluster (the other nodes have quorum, and do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
 

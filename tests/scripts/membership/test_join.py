@@ -590,7 +590,7 @@ def test_a_node_removed_while_offline_rejoins_after_the_suggested_reset() -> Non
         nodes["pve2"].boot()
         wait(nodes["pve2"], "grep -q '\"quorate\": 0' /etc/pve/.members")
         help_ = find_advice(nodes.apply("pve2").expect(78), "pve2 has no quorum")
-        assert "If pve2 was removed from its cluster (the other nodes do not list it: pvecm nodes)" in help_
+        assert "If pve2 was removed from its cluster (the other nodes have quorum, and do not list it" in help_
         assert "pve2" not in nodes["pve1"].run("pvecm nodes").stdout
         assert nodes.verify("pve2").status == 1
         # The Proxmox VE manual prescribes this for a removed node.

@@ -75,6 +75,15 @@ def test_no_restore_is_advised_while_a_running_node_refuses_the_login(node: Mock
     assert "sh dead_cluster.sh restore" in node.run()[1]
 
 
+@pytest.mark.parametrize("off", [[], ["pve3"]])
+def test_the_survivor_is_told_to_power_off_reinstalled_nodes_for_quorum(node: MockNode, off: list[str]) -> None:
+    node.mock_other_nodes(off=off)
+    assert "reinstall" not in node.run()[1]
+    node.mock("ssh", "exit 255")
+    advice = node.run()[1].partition("after a reinstallation")[2]
+    assert f"power off {'pve2' if off else 'pve2 pve3'}, and run:\n  sh dead_cluster.sh quorum pve2 pve3\n" in advice
+
+
 def test_a_failed_login_is_repeated_at_the_other_addresses_of_the_node(node: MockNode) -> None:
     node.script.write_text(node.script.read_text().replace("pve2=10.0.0.2", "pve2=10.0.9.2,10.0.0.2"))
     node.mock_other_nodes(off=["pve3"], quorate=True)
