@@ -256,6 +256,16 @@ def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
             # No password was requested, and no host key was accepted unchecked.
             assert not [words for words in box.calls() if "StrictHostKeyChecking" in str(words)]
 
+        # A deleted key returns while its node has it, but not after that node has replaced it.
+        key = nodes["pve2"].read("/root/.ssh/id_rsa.pub").split()[1]
+        file = "/etc/pve/priv/authorized_keys"
+        delete_key = f"grep -v -F '{key}' {file} >/root/other_keys && cat /root/other_keys >{file}"
+        nodes["pve1"].run(delete_key).check()
+        assert nodes.apply("pve1", "--only", "trust").expect(0).changes == 1
+        nodes["pve1"].run(delete_key).check()
+        nodes["pve2"].run("rm /root/.ssh/id_rsa*; ssh-keygen -q -t rsa -N '' -f /root/.ssh/id_rsa").check()
+        assert "# id: ssh.key_replaced" in nodes.apply("pve1").expect(78).stdout
+
 
 @pytest.mark.core
 @pytest.mark.trap("K7")
