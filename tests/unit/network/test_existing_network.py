@@ -142,13 +142,14 @@ def test_a_kept_address_needs_nic() -> None:
     assert [one.code for one in load_description_text("cluster.toml", text).diagnostics] == ["PVE339"]
 
 
-def test_links_use_existing_addresses_but_not_those_of_a_managed_bridge() -> None:
+def test_links_use_additional_addresses_with_and_without_nic() -> None:
     text = MIXED.read_text("utf-8")
     view = load_description_text("cluster.toml", text).view
     assert view is not None
     assert [str(link.address) for link in view.nodes[1].links] == ["10.0.0.252", "10.10.10.2"]
     with_nic = load_description_text("cluster.toml", text.replace('name = "pve1"', 'name = "pve1"\nnic = "eth0"'))
-    assert "PVE408" in [one.code for one in with_nic.diagnostics]
+    assert with_nic.view is not None
+    assert [str(link.address) for link in with_nic.view.nodes[0].links] == ["10.0.0.251", "10.10.10.1"]
 
 
 @pytest.mark.not_quick
