@@ -35,6 +35,8 @@ STOPPED_OSD = "active=is_activated"
 JOINING = f"step_names='join ceph' members='' other_nodes=pve2=10.0.0.2 fsid='' {NO_MONITOR} {STOPPED_OSD}"
 WITH_DB = "more_tags=,ceph.db_uuid=d-1"
 DB_VOLUME = "/dev/b(0);osd-db-1;/dev/ceph/db;ceph.cluster_fsid=our-fsid,ceph.osd_fsid=u-1,ceph.osd_id=1,ceph.type=db"
+DB_PARTITION = "mkdir /dev/disk/by-partuuid; : >/dev/disk/by-partuuid/d-1"
+WITHOUT_ID = "lvs() { echo '/dev/disk/a(0);osd-block-u-1;/dev/ceph/volume;ceph.type=block'; }"
 EMPTY_GROUP = f"role='' unused_group='ceph-{'0' * 36} 0'"
 
 
@@ -64,6 +66,10 @@ EMPTY_GROUP = f"role='' unused_group='ceph-{'0' * 36} 0'"
         "before the join": (JOINING, []),
         "before the join, once moved here": (f"{JOINING} volume_host=pve2", []),
         "before the join to its Ceph": (f"{JOINING} member_said='ceph-fsid our-fsid'", []),
+        "untagged before the join": (
+            f"{JOINING} member_said='ceph-fsid our-fsid' volume_cluster='' volume_host=pve2",
+            [],
+        ),
         "before the join to another Ceph": (f"{JOINING} member_said='ceph-fsid other-fsid'", ["ceph.old_osd"]),
         "before the join to no Ceph": (f"{JOINING} member_said='ceph-fsid none'", ["ceph.old_osd"]),
     }
@@ -99,11 +105,14 @@ def test_the_advice_for_a_used_disk_depends_on_its_possible_users(tmp_path: Path
         "run by another node, seen after the join": ("active=false osd_host=pve2", [STOPPED]),
         "before the join": (JOINING, []),
         "planned before the join": (f"{JOINING} call=check", ["planned"]),
+        "running before the join": (f"{JOINING} call=check active=true", []),
+        "without an ID before the join": (f"{JOINING} call=check; {WITHOUT_ID}", []),
         "node with only OSDs": (
             f"{STOPPED_OSD}; rm /etc/ceph/ceph.conf; effect=': >/etc/ceph/ceph.conf'",
             ["pveceph init", START],
         ),
         "with its DB volume": (f"{STOPPED_OSD} {WITH_DB} more_volumes='{DB_VOLUME}'", [START]),
+        "with its DB partition": (f"{STOPPED_OSD} {WITH_DB}; {DB_PARTITION}", [START]),
         "without its DB volume": (f"{STOPPED_OSD} {WITH_DB}", ["ceph.osd_part_missing"]),
         "without its WAL volume": (f"{STOPPED_OSD} more_tags=,ceph.wal_uuid=w-1", ["ceph.osd_part_missing"]),
         "dead, but up in the map": ("active=false failing=ceph-volume", [START, "ceph.osd_down"]),
@@ -143,6 +152,7 @@ def test_no_first_monitor_is_created_for_a_ceph_that_has_had_one(
 @for_each_case(
     {
         "copy": ("", ["ln -s --backup=numbered /etc/pve/ceph.conf /etc/ceph/ceph.conf"]),
+        "link": ("mv /etc/ceph/ceph.conf /etc/pve/; command ln -s /etc/pve/ceph.conf /etc/ceph/", []),
         "of another Ceph": ("fsid=other-fsid", []),
         "Ceph is silent": (SILENT, ["ceph.silent"]),
         "verify": ("call=verify", []),
