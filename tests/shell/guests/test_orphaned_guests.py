@@ -19,7 +19,7 @@ SETUP = """
 line_break='
 ' call=verify phase=want log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0 changes_left=0
 timeout() { case $* in *"pvesm list "*) cat "$T/volumes" ;; *) cat "$T/status" ;; esac; }
-is_up() { [ -e "$T/snapshots-$1" ]; }
+is_up() { [ -e "$T/snapshots-$1" ] && [ ! -e "$T/offline-$1" ]; }
 ssh_to() { cat "$T/snapshots-${1%=*}"; }
 date() { echo 1800000000; }
 subtest manager
@@ -114,6 +114,19 @@ def test_a_guest_whose_disks_are_lost_moves_to_its_newest_replica(functions: str
     output = advise_on_replicated_guest(functions, tmp_path, ["tank:vm-100-disk-10"], pve2=30, pve3=3)
     assert MOVE.format("pve3") in output and "The replica on pve3 is 3 hours old." in output
     assert "pvesr disable 100-0; pvesr disable 100-1" in output
+
+
+def test_a_guest_without_a_replication_job_gets_no_advice_about_replicas(functions: str, tmp_path: Path) -> None:
+    advise_on_replicated_guest(functions, tmp_path, [], pve2=3)
+    write_files(tmp_path, {"pve/replication.cfg": ""})
+    output = verify(functions, tmp_path, "pve1", "pve2", "pve3")
+    assert "100" in output and "replica" not in output
+
+
+def test_a_guest_is_not_sent_to_a_replica_on_a_node_that_is_offline(functions: str, tmp_path: Path) -> None:
+    write_files(tmp_path, {"offline-pve3": ""})
+    output = advise_on_replicated_guest(functions, tmp_path, [], pve2=30, pve3=3)
+    assert MOVE.format("pve2") in output
 
 
 @pytest.mark.parametrize(("volumes", "ages"), [(DISKS[:1], {"pve2": 3}), ((), {})], ids=["one lost", "no replica"])

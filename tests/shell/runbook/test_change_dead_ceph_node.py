@@ -8,6 +8,7 @@ import pytest
 from helpers.change_ceph_support import CEPH_CONF, add_ceph
 from helpers.change_steps_support import MockCluster, create_mock_cluster
 from helpers.change_support import describe_cluster
+from helpers.outcome_tables import failing, succeeding
 from helpers.shell_runner import ShellRunner
 from scripts.ceph_support import MockCeph
 
@@ -124,6 +125,11 @@ def test_no_osd_is_purged_before_the_returning_nodes_have_joined(shell: ShellRun
     assert shell.run(f"{state}list_blockers_no_osds pve2 pve3").stdout == ""
 
 
+def test_a_drained_node_does_not_wait_for_joins_or_a_manager(shell: ShellRunner) -> None:
+    state = "list_ceph_status() { echo manager false; }\n" + succeeding("list_host_osds", "list_osd_tree")
+    assert shell.run(f"{state}{failing('is_member')}list_blockers_no_osds pve2 pve4").stdout == ""
+
+
 def explain_silence(shell: ShellRunner, monitors: str, stores: str, offline: str, leaving: str) -> str:
     """Each argument has the numbers of nodes. `stores` are the online members whose monitor has its store."""
     shell.write("/etc/pve/ceph.conf", "".join(f"[mon.pve{number}]\n\tpublic_addr = a\n" for number in monitors))
@@ -166,8 +172,9 @@ def test_several_surviving_monitors_are_stopped_until_each_has_the_new_map(shell
         ("23", "1", "23", "23", "--inject-monmap"),
         ("12", "1", "", "", "--inject-monmap"),
         ("123", "", "123", "23", "Start the nodes of: pve1."),
+        ("", "", "", "", "More than half of its monitors must run"),
     ],
-    ids=["one may return", "leaving nodes run", "all lost", "survivor has no section", "reinstalled", "survivor is off"],
+    ids=["one may return", "leaving nodes run", "all lost", "survivor has no section", "reinstalled", "survivor is off", "none listed"],
 )  # fmt: skip
 def test_only_a_monitor_that_is_known_to_be_lost_counts(
     shell: ShellRunner, monitors: str, stores: str, offline: str, leaving: str, advice: str
