@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='735ec09627e4db794c95f2b19c0bf971870a34011303bbf07a04bec85e02e229'
+digest='15fc5c7aa035fbb76575d7bf32a96b6971341d6fe1fc9654da2bad88a5c17d0a'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -4180,7 +4180,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet c0220c93f5e947c8bfb7f88b58615146a110d40b9d55a894fe262c2ce60db83f
+# RUNTIME 0.14.0 etcnet 10b19aebd2acd7365cced8a6e867e1bf9f5fb71eb473638aa0b0f482e5e73b16
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14052,6 +14052,7 @@ merge_host_lines() {
 # need_ipv6_name_kept: requires that a member with an IPv6 address in the cluster keeps it. The first IPv4 entry for its
 # name would hide the answer of DNS, or could be preferred, and pmxcfs would take it at its next start.
 need_ipv6_name_kept() {
+    case " ${further_addresses:-}" in *" $node="*:*) ;; *) return 0 ;; esac
     ipv6_member_address=$(get_member_address "$node")
     case $ipv6_member_address in
         *:*) is_word "$node=$ipv6_member_address" "${further_addresses:-}" || return 0 ;;

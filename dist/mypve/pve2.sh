@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='88fcf6a6c21684500283721fe1e5bb12ff3b8c2b1bdd7430faa8cee52c089548'
+digest='1cf4390c1faa6945cc30d097c8aab96debb5385a4d0816e1df218c90b506b997'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5598,7 +5598,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet c0220c93f5e947c8bfb7f88b58615146a110d40b9d55a894fe262c2ce60db83f
+# RUNTIME 0.14.0 etcnet 10b19aebd2acd7365cced8a6e867e1bf9f5fb71eb473638aa0b0f482e5e73b16
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -15470,6 +15470,7 @@ merge_host_lines() {
 # need_ipv6_name_kept: requires that a member with an IPv6 address in the cluster keeps it. The first IPv4 entry for its
 # name would hide the answer of DNS, or could be preferred, and pmxcfs would take it at its next start.
 need_ipv6_name_kept() {
+    case " ${further_addresses:-}" in *" $node="*:*) ;; *) return 0 ;; esac
     ipv6_member_address=$(get_member_address "$node")
     case $ipv6_member_address in
         *:*) is_word "$node=$ipv6_member_address" "${further_addresses:-}" || return 0 ;;

@@ -41,6 +41,7 @@ merge_host_lines() {
 # need_ipv6_name_kept: requires that a member with an IPv6 address in the cluster keeps it. The first IPv4 entry for its
 # name would hide the answer of DNS, or could be preferred, and pmxcfs would take it at its next start.
 need_ipv6_name_kept() {
+    case " ${further_addresses:-}" in *" $node="*:*) ;; *) return 0 ;; esac
     ipv6_member_address=$(get_member_address "$node")
     case $ipv6_member_address in
         *:*) is_word "$node=$ipv6_member_address" "${further_addresses:-}" || return 0 ;;

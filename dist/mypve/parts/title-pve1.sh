@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='735ec09627e4db794c95f2b19c0bf971870a34011303bbf07a04bec85e02e229'
+digest='15fc5c7aa035fbb76575d7bf32a96b6971341d6fe1fc9654da2bad88a5c17d0a'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

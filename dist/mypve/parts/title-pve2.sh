@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='88fcf6a6c21684500283721fe1e5bb12ff3b8c2b1bdd7430faa8cee52c089548'
+digest='1cf4390c1faa6945cc30d097c8aab96debb5385a4d0816e1df218c90b506b997'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

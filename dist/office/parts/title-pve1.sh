@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2f7ab9ecc0d9878bbbbfd8bdabae0231c2e1dfc7af2c45f217a039b45b00169a'
+digest='288d946f4e0dfba6c457f95a900ad7d1e00206f29e58c5eb18252e034ab5e24f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

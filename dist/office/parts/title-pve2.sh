@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0a9c5f8d30e9c9c5bb4cdee127f270cfd8d06897867c882dd8d4028171f92d8d'
+digest='f4ee06942128a93f59e9571bc2726d7063beea77f80c9b8f47233df48336f76e'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
