@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='15fc5c7aa035fbb76575d7bf32a96b6971341d6fe1fc9654da2bad88a5c17d0a'
+digest='74b269034ff7028ab76151f3cf0bb5d10288b5cc302509bbda923bc183617f0f'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -4180,7 +4180,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet 10b19aebd2acd7365cced8a6e867e1bf9f5fb71eb473638aa0b0f482e5e73b16
+# RUNTIME 0.14.0 etcnet 5fb56aab4d16a9e2fd1ac5beac4f25c9c75dc9be876e663b545966fe96963982
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9765,7 +9765,7 @@ need_own_cluster() {
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         described_as=${1:-$known_as}
-        if is_word "$known_as" "$*"; then described_as=$known_as; fi
+        if is_word "$known_as" "${*:-}"; then described_as=$known_as; fi
         need_member_address "$known_as" "$described_as"
     fi
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1cf4390c1faa6945cc30d097c8aab96debb5385a4d0816e1df218c90b506b997'
+digest='6126a7e6361639af99d9ce41e8be72c7969db130a076f6af736bd573df57466e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5598,7 +5598,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet 10b19aebd2acd7365cced8a6e867e1bf9f5fb71eb473638aa0b0f482e5e73b16
+# RUNTIME 0.14.0 etcnet 5fb56aab4d16a9e2fd1ac5beac4f25c9c75dc9be876e663b545966fe96963982
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11183,7 +11183,7 @@ need_own_cluster() {
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         described_as=${1:-$known_as}
-        if is_word "$known_as" "$*"; then described_as=$known_as; fi
+        if is_word "$known_as" "${*:-}"; then described_as=$known_as; fi
         need_member_address "$known_as" "$described_as"
     fi
 }

@@ -79,7 +79,7 @@ need_own_cluster() {
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         described_as=${1:-$known_as}
-        if is_word "$known_as" "$*"; then described_as=$known_as; fi
+        if is_word "$known_as" "${*:-}"; then described_as=$known_as; fi
         need_member_address "$known_as" "$described_as"
     fi
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1cf4390c1faa6945cc30d097c8aab96debb5385a4d0816e1df218c90b506b997'
+digest='6126a7e6361639af99d9ce41e8be72c7969db130a076f6af736bd573df57466e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

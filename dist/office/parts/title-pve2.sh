@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f4ee06942128a93f59e9571bc2726d7063beea77f80c9b8f47233df48336f76e'
+digest='807c02652a02dffa2b016d1c9508a6082d19ff634b48fafdf86d98d4d953166f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

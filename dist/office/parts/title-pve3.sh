@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b64afcd9321a0323fa1ba0d37fddc70e5d5b30fd87c6e9b2ea4cf2de43539a4a'
+digest='62ff12bb934bacfd37f54149ced8289c04c125c6d7e483bbed68f81ad5505c2d'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
