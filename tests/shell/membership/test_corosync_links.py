@@ -55,4 +55,4 @@ ssh_to() {{ printf '%s\\n' "$2" | grep corosync.conf | sh; }}
 ask_member && echo "$member_said"
 """
     links = ["link pve1 0 10.0.0.1", "ring0 10.0.0.1", "link pve1 1 fd00::1", "ring1 fd00::1"]
-    assert run_runtime(commands).splitlines() == [*links, "votes 1", "qdevice yes"]
+    assert run_runtime(commands).splitlines() == ["ceph-fsid none", *links, "votes 1", "qdevice yes"]
