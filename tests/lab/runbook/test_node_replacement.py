@@ -16,6 +16,8 @@ from lab.offboarding import Administrator, get_address
 
 pytestmark = [pytest.mark.lab, pytest.mark.real]
 
+CEPH_WAIT = "wait until Ceph notices"
+
 # A file system in memory takes the place of the data disk. The storage is active only while it is mounted.
 MOUNT_DATA_DISK = (
     "mkdir -p /srv/tank && mount -t tmpfs tank /srv/tank && mkdir -p /srv/tank/images/100 && "
@@ -73,6 +75,10 @@ def follow_change(nodes: Lab, survivor: str, output: str) -> list[str]:
                 wait_for_lost_quorum(nodes, survivor)
             else:
                 run(nodes[name or due[1]], command)
+        if CEPH_WAIT in output:
+            nodes.until(
+                lambda: CEPH_WAIT not in run(nodes[survivor], "sh /root/change.sh"), "Ceph misses the dead node", 300
+            )
         previous, output = output, run(nodes[survivor], "sh /root/change.sh")
         assert output != previous
     return typed
