@@ -94,7 +94,9 @@ def test_a_dead_member_that_also_leaves_is_not_asked(tmp_path: Path) -> None:
     pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3, 4, 5), describe_cluster(1, 3, 4))
     pve.set_offline("pve2")
     pve.set_offline("pve5")
-    assert pve.call("pve1", "4", "anyway")[0] == pve.call("pve1", CLEAN)[0] == 0
+    assert pve.call("pve1", "4", "anyway")[0] == 0
+    status, output = pve.call("pve1", CLEAN)
+    assert status == 0 and "Warning" not in output, output
     assert "root@pve2" not in read_keys(pve)
 
 

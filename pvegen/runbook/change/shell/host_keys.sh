@@ -1,11 +1,13 @@
 # forget_host_keys NODE ADDRESS: makes all members forget the host keys of a removed node. A join leaves the keys of
-# the member that it went through in root's known_hosts, where Proxmox VE never removes them.
+# the member that it went through in root's known_hosts, where Proxmox VE never removes them. A member that this
+# change removes too needs no warning.
 forget_host_keys() {
     domain=$(hostname -d 2>/dev/null)
     old_names="$1${domain:+ $1.$domain}${2:+ $2}"
     for member in $(list_members); do
         # shellcheck disable=SC2086 # split into words
         if is_up "$member" && print_key_removal | pipe_to_node "$member" sh -s "$member" $old_names; then continue; fi
+        case " $leaving_nodes " in *" $member "*) continue ;; *) ;; esac
         echo "Warning: $member may still trust the host keys of $1. Run there:" \
             "for name in $old_names; do ssh-keygen -R \$name; done"
     done
