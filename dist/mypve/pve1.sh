@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='74b269034ff7028ab76151f3cf0bb5d10288b5cc302509bbda923bc183617f0f'
+digest='afbc0098ed9a3162d7bbad3a8e38a3dc0f5c76a6909056690cf647eafccf0074'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -2778,7 +2778,7 @@ accepts_writes() {
 
 # ---------------------------------------------------------------------------
 # ALT's settings in /etc/sysconfig, and its example configuration for corosync.
-# CHAPTER sysconfig 0671a9f29a4957234ca6f1dcb82d12b2e531236148da7134ab07c7f958a07b25
+# CHAPTER sysconfig 0e7b695d06ee25e0988a10716c580c2751ca0ce6021c2554c8cb71d62c833587
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -2818,7 +2818,7 @@ want_setting() {
             own_section = section
             plain = $0
             gsub(/["\047]/, "", plain)
-            print plain == name "=" value ? $0 : name "=" value
+            print (plain == name "=" value ? $0 : name "=" value)
         }
         END { if (!done) print name "=" value }
     ' && printf x) || setting_content=''
@@ -4180,7 +4180,7 @@ list_replication_targets() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet 5fb56aab4d16a9e2fd1ac5beac4f25c9c75dc9be876e663b545966fe96963982
+# RUNTIME 0.14.0 etcnet 515101c9f9802279e58bafe411bb07dcd7839eacc3d0e5bb02c97275c9471c5b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14259,7 +14259,7 @@ resolves() {
         return 1
     fi
     # The entry for the address may start with a former name of the node.
-    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == tolower(name) ? name : $2 }')
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print (tolower($3) == tolower(name) ? name : $2) }')
     [ "$actual" = "$1" ] || is_name_of_node "$actual" "$1" "${3:-}"
 }
 

@@ -9,7 +9,7 @@ want_sync() {
     sync_realm=$1 sync_job=sync-$(printf '%s' "$1" | tr . -)
     sync_job=$(cluster_values sync | awk -v realm="$1" -v usual="$sync_job" '
         $2 == "realm" && $3 == realm { found = substr($1, 6); if (found == usual) exit }
-        END { print found == "" ? usual : found }')
+        END { print (found == "" ? usual : found) }')
     shift
     # PVE::Job::Registry requires the schedule in every update.
     thing_always=schedule

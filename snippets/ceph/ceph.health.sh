@@ -22,7 +22,7 @@ expect_ceph() {
         note "also: "{{ m("ceph.placement_later", found=v("$ceph_pgs")) }}
     fi
     ceph_health=$(get_ceph_status health)
-    ceph_summary=$ceph_health$(get_health_message '[A-Z_]*' | awk '{ printf "%s%s", NR == 1 ? " " : "; ", $0 }')
+    ceph_summary=$ceph_health$(get_health_message '[A-Z_]*' | awk '{ printf "%s%s", (NR == 1 ? " " : "; "), $0 }')
     # Do not call Ceph healthy right after one of the failures above, which $bad counts.
     if [ "$bad" = "$ceph_failures" ] || [ "$ceph_health" = HEALTH_ERR ]; then
         expect {{ check("ceph.healthy") }} 0 {{ m("ceph.healthy_do") }} is_ceph_operational

@@ -42,7 +42,7 @@ want_setting() {
             own_section = section
             plain = $0
             gsub(/["\047]/, "", plain)
-            print plain == name "=" value ? $0 : name "=" value
+            print (plain == name "=" value ? $0 : name "=" value)
         }
         END { if (!done) print name "=" value }
     ' && printf x) || setting_content=''

@@ -30,7 +30,10 @@ _IRREPLACEABLE = re.compile(
     r"(?:^|\| )(?:done|fi|esac|case|for|while|if|[{}])(?: |$)|^\d?[|<>]|[|!]$|<<|\b\w+=|\bread "
 )
 _NOT_SHELL_CODE = ("{%", "{!#", "#")
-_AWK_PROGRAM = re.compile(r"""(?:\bawk\b(?:\\\n|"[^"\n]*"|'\\?.'|[^'"\n|#])*|\bawk_\w+=)'(?P<program>[^']{8,})'""")
+_AWK_OPTION = r"""(?:-F ?|-v )(?:"[^"\n]*"|'[^'\n]*'|[^\s'"])+"""
+_AWK_PROGRAM = re.compile(
+    rf"""(?:\bawk (?:(?:{_AWK_OPTION}|\\)\s+)*(?:"[^"\n]*")?|\bawk_\w+=)'(?P<program>[^']{{8,}})'(?!['"\\])"""
+)
 
 
 class _Clause(NamedTuple):
@@ -63,13 +66,17 @@ def find_edits(source: str) -> Iterator[Edit]:
         if edit:
             yield edit
 
-    for awk in _AWK_PROGRAM.finditer(source):
-        offset = awk.start("program")
-        is_comment = source[source.rfind("\n", 0, awk.start()) + 1 :].lstrip().startswith("#")
-        if is_comment or "{{" in awk["program"] or "{%" in awk["program"]:
-            continue
-        for start, end, text in awk_edits.find_edits(awk["program"]):
+    for offset, program in find_awk_programs(source):
+        for start, end, text in awk_edits.find_edits(program):
             yield Edit(offset + start, offset + end, text)
+
+
+def find_awk_programs(source: str) -> Iterator[tuple[int, str]]:
+    """Yields the offset and text of each quoted awk program, unless Jinja or a here-document still changes it."""
+    for awk in _AWK_PROGRAM.finditer(source):
+        is_comment = source[source.rfind("\n", 0, awk.start()) + 1 :].lstrip().startswith("#")
+        if not is_comment and not re.search(r"\{[{%]|\\\$\d", awk["program"]):
+            yield awk.start("program"), awk["program"]
 
 
 def _split_clauses(code: str) -> Iterator[_Clause]:

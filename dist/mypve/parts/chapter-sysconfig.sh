@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # ALT's settings in /etc/sysconfig, and its example configuration for corosync.
-# CHAPTER sysconfig 0671a9f29a4957234ca6f1dcb82d12b2e531236148da7134ab07c7f958a07b25
+# CHAPTER sysconfig 0e7b695d06ee25e0988a10716c580c2751ca0ce6021c2554c8cb71d62c833587
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -40,7 +40,7 @@ want_setting() {
             own_section = section
             plain = $0
             gsub(/["\047]/, "", plain)
-            print plain == name "=" value ? $0 : name "=" value
+            print (plain == name "=" value ? $0 : name "=" value)
         }
         END { if (!done) print name "=" value }
     ' && printf x) || setting_content=''

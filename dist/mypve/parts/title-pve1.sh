@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='74b269034ff7028ab76151f3cf0bb5d10288b5cc302509bbda923bc183617f0f'
+digest='afbc0098ed9a3162d7bbad3a8e38a3dc0f5c76a6909056690cf647eafccf0074'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

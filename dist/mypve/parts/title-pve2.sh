@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6126a7e6361639af99d9ce41e8be72c7969db130a076f6af736bd573df57466e'
+digest='a6d5ca6a97e4aca65c966adf3014a8c08492144e66d7ffb74ab0410336f7ab4a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

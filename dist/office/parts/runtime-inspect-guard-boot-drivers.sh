@@ -194,6 +194,6 @@ list_rule_files() {
         awk -F / '
             # A file hides those with the same name in later directories.
             !seen[$NF]++ { files = files " " $0 }
-            END { print files == "" ? "/proc/cmdline" : substr(files, 2) }'
+            END { print (files == "" ? "/proc/cmdline" : substr(files, 2)) }'
 }
 

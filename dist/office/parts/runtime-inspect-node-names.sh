@@ -246,7 +246,7 @@ resolves() {
         return 1
     fi
     # The entry for the address may start with a former name of the node.
-    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == tolower(name) ? name : $2 }')
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print (tolower($3) == tolower(name) ? name : $2) }')
     [ "$actual" = "$1" ] || is_name_of_node "$actual" "$1" "${3:-}"
 }
 

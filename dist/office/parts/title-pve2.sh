@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='807c02652a02dffa2b016d1c9508a6082d19ff634b48fafdf86d98d4d953166f'
+digest='8cd2d2f71c2ee20ed091998a46ee342ff21638205dfb9bdaf70a6807079f3e0e'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='62ff12bb934bacfd37f54149ced8289c04c125c6d7e483bbed68f81ad5505c2d'
+digest='ff5384f76e7a7452ee66fc249453bc0a784132478c021cc45b7019ab1280211c'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -64,7 +64,7 @@ print_kernel_parameters() {
                 name = waiting[i]
                 sub(/=.*/, "", name)
                 gsub(/-/, "_", name)
-                if (waiting[i] in is_running || name ~ /^(root|boot|ro|quiet|[$].*|)$/) continue
+                if (waiting[i] in is_running || name ~ /^(root|boot|ro|quiet|[$].*)?$/) continue
                 if (is_harmless_parameter(name) || waiting[i] ~ /^[a-z][a-z_.-]*=[^=]/) print "kernel-inactive", name
                 else unnamed++
             }

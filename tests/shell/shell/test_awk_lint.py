@@ -10,6 +10,7 @@ from collections.abc import Iterator
 import pytest
 from helpers import workstation
 from helpers.awk_support import AWKS, COMMON, FIREWALL_CHAINS, FIREWALL_MERGE, get_awk_command
+from mutants.shell_edits import find_awk_programs
 
 from pvegen.shell import layout
 from pvegen.shell.awk import quote_awk_program, read_awk_program
@@ -199,6 +200,20 @@ def test_program_compiles(name: str, awk: str) -> None:
     program = "BEGIN { exit }\nEND { exit }\n" + read_awk_program(*PROGRAMS[name])
     done = subprocess.run([*get_awk_command(awk), program], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")
+
+
+@pytest.mark.needs("original-awk")
+@pytest.mark.core
+def test_programs_within_shell_files_compile_in_the_strictest_awk() -> None:
+    """Unlike mawk and gawk, original-awk rejects "print a == b" and the empty alternative in /(a|)/."""
+    files = [file for folder in ("snippets", "pvegen") for file in (workstation.ROOT / folder).rglob("*.sh")]
+    programs = [(file, text) for file in files for _, text in find_awk_programs(file.read_text("utf-8"))]
+    errors = []
+    for file, text in programs:
+        command = ["original-awk", "BEGIN { exit }\nEND { exit }\n" + text]
+        if error := subprocess.run(command, capture_output=True, text=True, check=False).stderr:
+            errors.append(f"{file}: {error}")
+    assert programs and errors == []
 
 
 @pytest.mark.needs("gawk")
