@@ -123,7 +123,7 @@ def test_an_accept_by_mark_counts_only_if_the_guests_can_get_that_mark(awk: str)
         f"{MANGLE} -m conntrack --ctstate RELATED,ESTABLISHED -j CONNMARK --restore-mark": "cuts vmbr0",
         (BY_MARK + SET_MARK).replace("0x40000/0xff0000", "0x1/0x1"): "cuts vmbr0",
         BY_MARK: "unclear vmbr0",
-        format_nft(NFT_MARK.format("tailscale0").replace("== 0x00040000", "0x00000000-0x00ff0000")): "unclear vmbr0",
+        format_nft(NFT_MARK.format("tailscale0").replace("& 0x00ff0000 == ", "0x00000000-")): "unclear vmbr0",
         BY_MARK.replace("-m mark", "-m connmark") + SET_MARK: "unclear vmbr0",
         BY_MARK.replace("0x40000/", "0x0/") + SET_MARK: "unclear vmbr0",
         format_nft(NFT_MARK.format("vmbr0")): "unclear vmbr0",
@@ -138,6 +138,7 @@ def test_an_accept_by_mark_counts_only_if_the_guests_can_get_that_mark(awk: str)
 NAT = "*nat\n-A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE\n"
 ZONE = "*raw\n-A PREROUTING -i fwbr+ -j CT --zone 1\n"
 NFT_NAT = '@ nft\ntable ip site {\n\tchain out {\n\t\tip saddr 10.10.10.0/24 oifname "vmbr0" masquerade\n\t}\n}\n'
+NFT_NAT_COPY = NFT_NAT.replace("site", "nat").replace("chain out", "chain POSTROUTING")
 ROUTER = """@ addresses
 4: vmbr0 inet 10.0.0.1/24
 6: vmbr2 inet 10.10.10.1/24
@@ -167,6 +168,8 @@ def test_nat_needs_a_conntrack_zone_for_nics_with_a_firewall(awk: str) -> None:
         NAT.replace("-j", "-p tcp --dport 25 -j"): "unclear vmbr2",
         NAT + ZONE: "",
         NFT_NAT.replace("masquerade", 'masquerade\n\t\tiifname "fwbr*" ct zone set 1'): "",
+        NFT_NAT.replace("\tchain", "\tflags dormant\n\tchain"): "",
+        f"@ iptables-nft\n{NAT.replace('-j', '-m set --match-set mail dst -j')}{NFT_NAT_COPY}": "unclear vmbr2",
         NAT.replace("10.10.10.0/24", "172.17.0.0/16"): "",
         NAT.replace("-s 10.10.10.0/24 -o vmbr0", "-m mark --mark 0x40000/0xff0000"): "",
         f"{NAT}@ routing\n/proc/sys/net/ipv4/ip_forward:0": "",
