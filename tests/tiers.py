@@ -21,7 +21,7 @@ import pytest
 from sandbox.shells import SHELLS
 
 TIERS = ("quick", "core", "ci", "weekly")
-REQUIREMENT_MARKERS = ("sandbox", "lab", "faults", "browser", "shells", "needs", "slow")
+REQUIREMENT_MARKERS = ("sandbox", "lab", "faults", "browser", "shells", "needs", "package_index", "slow")
 """The markers that keep a test out of the quick tier."""
 DEFAULT_SHELL = "dash"
 

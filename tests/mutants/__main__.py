@@ -23,6 +23,7 @@ from mutants.runner import Runner, Verdict
 
 COPIED_FOLDERS = (*selection.SOURCE_FOLDERS, "tests", "docs", "examples", "dist")
 CI_TIERS = ("--tier", "quick", "--tier", "core", "--tier", "ci")
+OFFLINE_TESTS = ("-m", "not package_index")
 
 
 def parse_options(arguments: Sequence[str]) -> argparse.Namespace:
@@ -74,7 +75,7 @@ def isolate_project(snapshot: Path) -> Isolation:
 def build_pytest_command(options: argparse.Namespace) -> list[str]:
     """With CI=true, a test fails if it cannot run. Skipping it would let mutants survive."""
     variables = ["CI=true", f"PVEGEN_LAB={workdir.get_folder()}"]
-    return ["env", *variables, sys.executable, "-m", "pytest", *(() if options.tests else CI_TIERS)]
+    return ["env", *variables, sys.executable, "-m", "pytest", *OFFLINE_TESTS, *(() if options.tests else CI_TIERS)]
 
 
 def judge_all(mutants: Sequence[Mutant], runner: Runner, options: argparse.Namespace) -> Counter[Verdict]:

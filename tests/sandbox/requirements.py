@@ -72,9 +72,9 @@ def describe_missing_shells(names: set[str]) -> str | None:
 
 
 def describe_missing_needs(*needs: str) -> str | None:
-    """Returns a message with the missing NEEDS (root, or a program), or None. A test checks other needs itself."""
+    """Returns a message with the missing NEEDS (root, or a program), or None."""
     lacking = [need for need in needs if need == "root" and os.geteuid() != 0]
-    lacking += [need for need in needs if need != "root" and " " not in need and shutil.which(need) is None]
+    lacking += [need for need in needs if need != "root" and shutil.which(need) is None]
     return f"it needs {', '.join(lacking)}" if lacking else None
 
 

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 import subjects
 from mutants import awk_edits, python_edits, selection, shell_edits
+from mutants.__main__ import build_pytest_command, parse_options
 from mutants.mutant import Edit
 
 SHELL = {
@@ -103,3 +104,10 @@ def test_the_nearest_tests_end_with_sandboxes_and_omit_golden_files_and_style_ru
     tests = selection.list_nearest_tests("snippets/storage/storages.sh")
     assert tests[-1] == "tests/scripts/storage" and "tests/shell/storage" in tests
     assert all(test.endswith("/storage") for test in tests)
+
+
+@pytest.mark.not_quick
+def test_the_tests_that_need_a_package_index_are_omitted() -> None:
+    command = [*build_pytest_command(parse_options([])), "--collect-only", "-q", "tests/shell/commands/test_wheel.py"]
+    collected = subprocess.run(command, cwd=subjects.ROOT, capture_output=True, text=True, check=True).stdout
+    assert "test_wheel.py::" in collected and "test_the_installed_wheel_builds" not in collected

@@ -95,7 +95,7 @@ def test_the_source_archive_builds_the_same_wheel(source: Path, wheel: Path, tmp
     assert _read_wheel(again) == _read_wheel(wheel)
 
 
-@pytest.mark.needs("a package index")
+@pytest.mark.package_index
 def test_the_installed_wheel_builds_the_same_scripts_as_the_repository(wheel: Path, tmp_path: Path) -> None:
     made = _run(sys.executable, "-m", "venv", "venv", cwd=tmp_path)
     assert made.returncode == 0, made.stdout + made.stderr
@@ -147,7 +147,7 @@ def packages(source: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str
 
 
 @pytest.mark.weekly
-@pytest.mark.needs("a package index")
+@pytest.mark.package_index
 @pytest.mark.parametrize(("program", "package"), [("uv", "repository"), ("pipx", "archive")])
 def test_uv_and_pipx_install_a_working_pvegen(
     program: str, package: str, installers: Path, packages: dict[str, str], tmp_path: Path

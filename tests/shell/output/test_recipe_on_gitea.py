@@ -74,7 +74,8 @@ def read_status(clone: Repository) -> str:
     return str(call_api("anna", "GET", f"{REPOSITORY}/commits/{commit}/status")["state"])
 
 
-@pytest.mark.needs("root", "ip", "a package index")
+@pytest.mark.needs("root", "ip")
+@pytest.mark.package_index
 def test_a_pull_request_gets_one_current_comment(runner: gitea.Runner, wheel: Path, tmp_path: Path) -> None:
     clone = Repository(tmp_path / "site", CLUSTER)
     install_recipe("gitea", clone.place, f"http://127.0.0.1:8000/wheels/{wheel.name}")
