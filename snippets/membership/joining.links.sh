@@ -9,8 +9,8 @@
 # The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
 # socket, because its corosync may hold the port. It prints "passed LINK" or "blocked LINK" within five seconds.
 # The new node answers, and copies its input, until that ends. Either end prints "down LINK ROLE" if its address is
-# missing, or tentative like an IPv6 address without a carrier, and "untested LINK" if it has no socket for another
-# reason.
+# missing, or stays tentative like an IPv6 address without a carrier, and "untested LINK" if it has no socket for
+# another reason.
 # shellcheck disable=SC2016 # for perl
 perl_link_test='
     use strict;
@@ -30,6 +30,17 @@ perl_link_test='
         my $sum = unpack("%32n*", $source . $destination . $question) + $udp + 2 * $length + 2 * $port;
         return pack("n4", $port, $port, $length, 0xffff - $sum % 0xffff) . $question;
     }
+    # A new IPv6 address is tentative for up to two seconds (addrconf_dad_kick in Linux). All links share the three
+    # seconds of retries, so that the new node is ready before the member gives up.
+    my $retries = 30;
+    sub bind_when_ready {
+        my ($socket, $address, $port) = @_;
+        until (bind($socket, pack_endpoint($address, $port))) {
+            return 0 if !$!{EADDRNOTAVAIL} || length $address == 4 || $retries-- <= 0;
+            select(undef, undef, undef, 0.1);
+        }
+        return 1;
+    }
     sub open_link {
         my ($link, $member, $new, $port) = @_;
         my $family = $new =~ /:/ ? AF_INET6 : AF_INET;
@@ -38,7 +49,7 @@ perl_link_test='
         my ($type, $local, $remote, $socket_port) = (SOCK_DGRAM, $new, $member, $port);
         ($type, $local, $remote, $socket_port) = (SOCK_RAW, $member, $new, 0) if $role eq "send";
         socket(my $socket, $family, $type, $udp) or return;
-        bind($socket, pack_endpoint($local, $socket_port)) or return;
+        bind_when_ready($socket, $local, $socket_port) or return;
         # This fails without a route. Nothing can be sent then, so the link counts as blocked.
         connect($socket, pack_endpoint($remote, $socket_port));
         $datagram{$link} = build_datagram($member, $new, $port);

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a6d5ca6a97e4aca65c966adf3014a8c08492144e66d7ffb74ab0410336f7ab4a'
+digest='785422856173f52643e16e08aa2c342c163acd0cc221f2b211d950e7a2f04295'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

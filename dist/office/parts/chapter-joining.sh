@@ -9,7 +9,7 @@
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining 73285d16ef32d3f400436c8a799ea8862e0889a38ce55b43d3d98fb3ba063833
+# CHAPTER joining ca62b20ce37615f5eadd05ace93812f59bd4e2605a754133e4f58ceefb1c1a8b
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -304,8 +304,8 @@ holds_join_lock() {
 # The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
 # socket, because its corosync may hold the port. It prints "passed LINK" or "blocked LINK" within five seconds.
 # The new node answers, and copies its input, until that ends. Either end prints "down LINK ROLE" if its address is
-# missing, or tentative like an IPv6 address without a carrier, and "untested LINK" if it has no socket for another
-# reason.
+# missing, or stays tentative like an IPv6 address without a carrier, and "untested LINK" if it has no socket for
+# another reason.
 # shellcheck disable=SC2016 # for perl
 perl_link_test='
     use strict;
@@ -325,6 +325,17 @@ perl_link_test='
         my $sum = unpack("%32n*", $source . $destination . $question) + $udp + 2 * $length + 2 * $port;
         return pack("n4", $port, $port, $length, 0xffff - $sum % 0xffff) . $question;
     }
+    # A new IPv6 address is tentative for up to two seconds (addrconf_dad_kick in Linux). All links share the three
+    # seconds of retries, so that the new node is ready before the member gives up.
+    my $retries = 30;
+    sub bind_when_ready {
+        my ($socket, $address, $port) = @_;
+        until (bind($socket, pack_endpoint($address, $port))) {
+            return 0 if !$!{EADDRNOTAVAIL} || length $address == 4 || $retries-- <= 0;
+            select(undef, undef, undef, 0.1);
+        }
+        return 1;
+    }
     sub open_link {
         my ($link, $member, $new, $port) = @_;
         my $family = $new =~ /:/ ? AF_INET6 : AF_INET;
@@ -333,7 +344,7 @@ perl_link_test='
         my ($type, $local, $remote, $socket_port) = (SOCK_DGRAM, $new, $member, $port);
         ($type, $local, $remote, $socket_port) = (SOCK_RAW, $member, $new, 0) if $role eq "send";
         socket(my $socket, $family, $type, $udp) or return;
-        bind($socket, pack_endpoint($local, $socket_port)) or return;
+        bind_when_ready($socket, $local, $socket_port) or return;
         # This fails without a route. Nothing can be sent then, so the link counts as blocked.
         connect($socket, pack_endpoint($remote, $socket_port));
         $datagram{$link} = build_datagram($member, $new, $port);

@@ -214,12 +214,28 @@ def test_a_join_over_a_filtered_link_is_refused(unjoined_pair: Nodes) -> None:
     assert has_script_message(refused.stdout, "join.link", theirs="10.0.0.251", ours="10.0.0.252", port=5405)
 
 
+def run_link_test(nodes: Nodes, links: str, new_network: str = "") -> set[str]:
+    """Runs both ends on pve2, and returns their results. NEW_NETWORK sets up a network namespace for them."""
+    program = get_link_test_program(nodes.scripts["pve2"])
+    command = ["sh", "-c", new_network + 'perl -e "$0" send "$1" | perl -e "$0" answer "$1"', program, links]
+    done = nodes["pve2"].run(["unshare", "--net", *command] if new_network else command).check()
+    return set(done.stdout.splitlines()) - {""}
+
+
 def test_the_link_test_works_with_several_links_and_ipv6(pair: Nodes) -> None:
     """Both ends run on one node, which lacks the addresses of link 2."""
-    program = get_link_test_program(pair.scripts["pve2"])
     links = "0 127.0.0.1 127.0.0.2 5405\n1 ::1 ::1 5406\n2 10.9.0.1 10.9.0.2 5407"
-    done = pair["pve2"].run(["sh", "-c", 'perl -e "$0" send "$1" | perl -e "$0" answer "$1"', program, links]).check()
-    assert set(done.stdout.splitlines()) == {"", "passed 0", "passed 1", "down 2 send", "down 2 answer"}
+    assert run_link_test(pair, links) == {"passed 0", "passed 1", "down 2 send", "down 2 answer"}
+
+
+def test_the_link_test_waits_for_a_new_ipv6_address_but_not_forever(pair: Nodes) -> None:
+    """The address of link 0 is tentative for at least a second. That of link 1 is missing."""
+    links = "0 fd00:9::1 fd00:9::1 5405\n1 fd00:9::2 fd00:9::2 5406"
+    new_network = """
+        ip link set lo up && ip link add near up type veth peer name far && ip link set far up &&
+            ip address add fd00:9::1/64 dev near || exit 1
+        """
+    assert run_link_test(pair, links, new_network) == {"passed 0", "down 1 send", "down 1 answer"}
 
 
 @pytest.mark.core
