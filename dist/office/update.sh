@@ -1232,9 +1232,10 @@ add_link_files_to_initramfs() {
 
 # write_link_file NAME MATCH: leaves an equal file alone, so that the initramfs stays current.
 write_link_file() {
-    if ! format_link_file "$1" "$2" | cmp -s - "$link_prefix$1.link"; then
+    link_text=$(format_link_file "$1" "$2") || fail "Cannot read the names of the NIC $1. See: ip link show dev $1"
+    if ! printf '%s\n' "$link_text" | cmp -s - "$link_prefix$1.link"; then
         mkdir -p "$link_dir"
-        if ! { format_link_file "$1" "$2" >"$link_prefix$1.new" && sync "$link_prefix$1.new"; }; then
+        if ! { printf '%s\n' "$link_text" >"$link_prefix$1.new" && sync "$link_prefix$1.new"; }; then
             fail "Cannot write $link_prefix$1.link. Check the free space on that file system."
         fi
         mv "$link_prefix$1.new" "$link_prefix$1.link" || exit 1
@@ -3920,9 +3921,9 @@ list_old_link_files() {
     for file in "$local_link_dir"/50-pve-*.link; do
         [ -f "$file" ] || continue
         name=${file##*/50-pve-}
-        if [ "$(cat "$file")" = "$(format_link_file "${name%.link}" "$(grep '^MACAddress=' "$file")")" ]; then
-            say "$file"
-        fi
+        old_pin=$(printf '%s\n' '[Match]' "$(grep '^MACAddress=' "$file")" 'Type=ether' '' '[Link]' \
+            "Name=${name%.link}" 'AlternativeNamesPolicy=database onboard slot path')
+        if [ "$(cat "$file")" = "$old_pin" ]; then say "$file"; fi
     done
 }
 
@@ -5345,10 +5346,14 @@ list_kernel_pool_features() {
     done | grep -a -o -E -e '(com|org)[.][a-z-]+:[a-z0-9_]+' | sed 's/.*://'
 }
 
-# format_link_file NAME MATCH: prints a systemd link file that pins the name of a NIC. The policy keeps the alternative
-# names that 99-default.link would have set.
+# format_link_file NAME MATCH: prints a systemd link file that pins the name of a NIC, and the alternative names that
+# udev has given it. The network configuration may use either. Fails if those names cannot be read.
+# AlternativeNamesPolicy would derive them from the slot at each boot. A moved NIC could then take the pinned name of
+# another one, whose renaming would fail (rtnl_set_link_name in systemd).
 format_link_file() {
-    printf '%s\n' '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1" 'AlternativeNamesPolicy=database onboard slot path'
+    link_details=$(ip link show dev "$1") || return 1
+    printf '%s\n' '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1"
+    printf '%s\n' "$link_details" | sed -n 's/^ *altname \(en[[:alnum:]]*\)$/AlternativeName=\1/p' | sort
 }
 
 # is_pvegen_medium DIRECTORY: returns whether "pvegen medium" has completed a release in it.

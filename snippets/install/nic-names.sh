@@ -4,7 +4,9 @@
 
 stage_link_files() {
     list_pinnable_nics | while read -r nic mac; do
-        format_link_file "$nic" "MACAddress=$mac" | stage_file "/etc/systemd/network/90-pvegen-$nic.link" || exit 1
+        link_text=$(format_link_file "$nic" "MACAddress=$mac") ||
+            fail "Cannot read the names of the NIC $nic. See: ip link show dev $nic"
+        printf '%s\n' "$link_text" | stage_file "/etc/systemd/network/90-pvegen-$nic.link" || exit 1
     done || exit 1
 }
 

@@ -50,6 +50,7 @@ _PROGRAMS = {
     "systemctl": 'case $1 in is-active) grep -q -w -e "$3" active ;; esac',
     "ip": """case $* in
         *'link show') cat links ;;
+        'link show dev '*) cat link-details ;;
         *' up to '*) grep -F " $6/" addresses ;;
         *'address show'*) cat addresses ;;
         *'-4 route show'*) cat routes ;;
@@ -111,6 +112,7 @@ class DebianTree:
             "simulation": SIMULATION,
             "active": "pve-cluster pvedaemon pveproxy\n",
             "links": f"{format_link()}\n",
+            "link-details": "",
             "addresses": f"{ADDRESS}\n",
             "routes": "default via 10.0.0.1 dev ens3 onlink\n",
             "proc/sys/kernel/random/boot_id": "first\n",

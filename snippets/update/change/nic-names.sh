@@ -50,9 +50,10 @@ add_link_files_to_initramfs() {
 {% endif %}
 # write_link_file NAME MATCH: leaves an equal file alone, so that the initramfs stays current.
 write_link_file() {
-    if ! format_link_file "$1" "$2" | cmp -s - "$link_prefix$1.link"; then
+    link_text=$(format_link_file "$1" "$2") || fail "Cannot read the names of the NIC $1. See: ip link show dev $1"
+    if ! printf '%s\n' "$link_text" | cmp -s - "$link_prefix$1.link"; then
         mkdir -p "$link_dir"
-        if ! { format_link_file "$1" "$2" >"$link_prefix$1.new" && sync "$link_prefix$1.new"; }; then
+        if ! { printf '%s\n' "$link_text" >"$link_prefix$1.new" && sync "$link_prefix$1.new"; }; then
             fail "Cannot write $link_prefix$1.link. Check the free space on that file system."
         fi
         mv "$link_prefix$1.new" "$link_prefix$1.link" || exit 1

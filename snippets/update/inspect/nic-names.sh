@@ -40,9 +40,9 @@ list_old_link_files() {
     for file in "$local_link_dir"/50-pve-*.link; do
         [ -f "$file" ] || continue
         name=${file##*/50-pve-}
-        if [ "$(cat "$file")" = "$(format_link_file "${name%.link}" "$(grep '^MACAddress=' "$file")")" ]; then
-            say "$file"
-        fi
+        old_pin=$(printf '%s\n' '[Match]' "$(grep '^MACAddress=' "$file")" 'Type=ether' '' '[Link]' \
+            "Name=${name%.link}" 'AlternativeNamesPolicy=database onboard slot path')
+        if [ "$(cat "$file")" = "$old_pin" ]; then say "$file"; fi
     done
 }
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
@@ -26,10 +27,18 @@ def read_names(node: NicNode) -> dict[str, str]:
     return {row[2]: row[0] for row in rows if row[0] != "lo"}
 
 
+def read_alternative_names(node: NicNode) -> dict[str, set[str]]:
+    """Returns the alternative names of the NIC with each MAC address."""
+    links = json.loads(node.run("ip -json link").stdout)
+    return {link["address"]: set(link.get("altnames", ())) for link in links if link["ifname"] != "lo"}
+
+
 def test_two_nics_keep_their_names_after_their_slots_are_exchanged(tmp_path: Path) -> None:
     require_vm()
     with NicNode(tmp_path, [FIRST, SECOND]) as node:
         assert read_names(node) == {FIRST: "enp0s16", SECOND: "enp0s17"}
+        alternative_names = read_alternative_names(node)
+        assert all(alternative_names.values())
         node.put("/root/pin.sh", build_script().removesuffix('main "$@"\n') + PIN_NAMES)
         node.run("sh /root/pin.sh && sync").check()
 
@@ -40,3 +49,4 @@ def test_two_nics_keep_their_names_after_their_slots_are_exchanged(tmp_path: Pat
         node.load_own_initramfs()
         node.boot()
         assert read_names(node) == {FIRST: "enp0s16", SECOND: "enp0s17"}
+        assert read_alternative_names(node) == alternative_names

@@ -12,6 +12,8 @@ from .qemu_node import QemuNode, create_system_disk
 from .raid_node import FILES, HARDWARE, PARAMETERS, get_raid_root
 
 _FIRST_SLOT = 16
+# udev handles one NIC after the other, so that a conflict between their names appears at every boot.
+_PARAMETERS = f"root=/dev/nvme0n1 {PARAMETERS} udev.children_max=1"
 
 
 class NicNode(QemuNode):
@@ -45,7 +47,7 @@ class NicNode(QemuNode):
             *HARDWARE,
             "-drive", f"file={self._folder}/system.disk,format=raw,if=none,cache=unsafe,id=system",
             "-device", "nvme,drive=system,serial=system",
-            "-kernel", str(self._kernel), "-initrd", str(self._initramfs), "-append", f"root=/dev/nvme0n1 {PARAMETERS}",
+            "-kernel", str(self._kernel), "-initrd", str(self._initramfs), "-append", _PARAMETERS,
         ]  # fmt: skip
         for slot, mac in enumerate(self.macs, start=_FIRST_SLOT):
             words += ["-device", f"virtio-net-pci,mac={mac},addr={slot:x},romfile="]

@@ -44,6 +44,19 @@ def test_the_pins_are_in_the_initramfs_before_any_package_is_installed(server: D
     assert server.list_calls("^update-initramfs.*|-y install")[0] == "update-initramfs -u -k 6.12.0-amd64"
 
 
+def test_a_pin_has_the_alternative_names_of_its_nic(server: DebianTree) -> None:
+    server.write("link-details", "    altname enp0s3\n")
+    assert server.run("main install")[0] == 0
+    assert server.read(f"{LINKS}/90-pvegen-ens3.link").endswith("\nName=ens3\nAlternativeName=enp0s3\n")
+
+
+def test_nothing_is_installed_if_the_alternative_names_cannot_be_read(server: DebianTree) -> None:
+    (server.root / "link-details").unlink()
+    status, output = server.run("main install")
+    assert status == 1 and "Cannot read the names of the NIC ens3" in output
+    assert server.list_calls("-y install") == []
+
+
 def test_a_server_without_initramfs_tools_is_installed(server: DebianTree) -> None:
     (server.root / "bin/update-initramfs").unlink()
     assert "initramfs of the running kernel" not in read_plan(server)

@@ -178,6 +178,7 @@ FUNCTION_ONLY = succeeding("list_nics") + answer(list_used_virtual_functions="en
 
 @for_cases(
     UpdateCase("healthy", DONE),
+    UpdateCase("alternative names", FAILED, state=failing("ip")),
     UpdateCase("write", FAILED, failing="sync"),
     UpdateCase("rename", FAILED, failing="mv"),
     UpdateCase("virtual function", FAILED, state=FUNCTION_ONLY, failing="mv"),
@@ -186,5 +187,5 @@ FUNCTION_ONLY = succeeding("list_nics") + answer(list_used_virtual_functions="en
 def test_a_nic_keeps_its_old_pin_until_the_new_one_is_written(tmp_path: Path, case: UpdateCase) -> None:
     node = create_node(tmp_path)
     node.write(OLD_PIN, "MACAddress=02:00:00:00:00:01\n")
-    case.check(node, "pin_nic_names", answer(list_nics="eno1 02:00:00:00:00:01"))
+    case.check(node, "pin_nic_names", succeeding("ip") + answer(list_nics="eno1 02:00:00:00:00:01"))
     assert (node.read(OLD_PIN) is None) == (case.status == DONE)

@@ -12,11 +12,11 @@ from helpers.update_support import LOCK, ScriptedNode
 LINKS, LOCAL_LINKS = "etc/systemd/network", "usr/local/lib/systemd/network"
 # The names that Proxmox's pinning tool and its helper for virtual functions take for their own pins.
 PROXMOX_PIN = re.compile(r"50-(pve|pmx)-.+\.link")
-ALTERNATIVE_NAMES = "AlternativeNamesPolicy=database onboard slot path\n"
+OLD_POLICY = "AlternativeNamesPolicy=database onboard slot path\n"
 FIRST, SECOND = "02:00:00:00:00:01", "02:00:00:00:00:02"
 
 
-def format_pin(name: str, match: str, rest: str = ALTERNATIVE_NAMES) -> str:
+def format_pin(name: str, match: str, rest: str = "") -> str:
     return f"[Match]\n{match}\nType=ether\n\n[Link]\nName={name}\n{rest}"
 
 
@@ -72,18 +72,30 @@ def test_a_nic_is_pinned_by_its_permanent_mac_address(node: ScriptedNode) -> Non
 
 
 @pytest.mark.not_quick
+def test_the_alternative_names_from_udev_are_pinned_in_place_of_their_policy(node: ScriptedNode) -> None:
+    """An administrator's hook may add a name such as "uplink", and would fail if that existed already."""
+    node.write(f"{LINKS}/90-pvegen-eno1.link", PINS["90-pvegen-eno1.link"] + OLD_POLICY)
+    node.mock("ip", r"case $* in 'link show dev eno1') printf '    altname %s\n' ens1f0 uplink enP2p1s0f0 ;; esac")
+    assert node.call("pin_nic_names").returncode == 0
+    alternative_names = "AlternativeName=enP2p1s0f0\nAlternativeName=ens1f0\n"
+    assert read_links(node) == PINS | {"90-pvegen-eno1.link": PINS["90-pvegen-eno1.link"] + alternative_names}
+
+
+@pytest.mark.not_quick
 @pytest.mark.parametrize("function", ["pin_nic_names", "rename_old_link_files"])
 def test_files_of_earlier_versions_are_renamed(node: ScriptedNode, function: str) -> None:
     """A file of Proxmox VE 8 or 9.0 has the same prefix, and must stay. So must the pin of a kernel name."""
     staying = {
-        "50-pve-nic7.link": format_pin("nic7", "MACAddress=02:00:00:00:00:07", ""),
+        "50-pve-nic7.link": format_pin("nic7", "MACAddress=02:00:00:00:00:07"),
         "90-pvegen-eth0.link": format_pin("eth0", "MACAddress=02:00:00:00:00:05"),
     }
-    moving = {"50-pve-eno1.link": PINS["90-pvegen-eno1.link"], "90-pvegen-eno2.link": PINS["90-pvegen-eno2.link"]}
+    old = {name: PINS[name] + OLD_POLICY for name in ("90-pvegen-eno1.link", "90-pvegen-eno2.link")}
+    moving = {"50-pve-eno1.link": old["90-pvegen-eno1.link"], "90-pvegen-eno2.link": old["90-pvegen-eno2.link"]}
     for name, text in (staying | moving).items():
         node.write(f"{LOCAL_LINKS}/{name}", text)
     assert node.call(function).returncode == 0
-    assert (read_links(node), read_links(node, LOCAL_LINKS)) == (PINS, staying)
+    moved = PINS if function == "pin_nic_names" else PINS | old
+    assert (read_links(node), read_links(node, LOCAL_LINKS)) == (moved, staying)
 
 
 @pytest.mark.not_quick
@@ -132,7 +144,7 @@ def test_unchanged_pins_need_no_new_initramfs(node: ScriptedNode) -> None:
 @pytest.mark.not_quick
 def test_a_pin_of_proxmox_replaces_that_of_the_script(node: ScriptedNode) -> None:
     node.run("require_stable_nic_names; pin_nic_names")
-    proxmox = node.write(f"{LOCAL_LINKS}/50-pmx-nic0.link", format_pin("nic0", f"MACAddress={FIRST}", ""))
+    proxmox = node.write(f"{LOCAL_LINKS}/50-pmx-nic0.link", format_pin("nic0", f"MACAddress={FIRST}"))
     refused = node.run("require_stable_nic_names; pin_nic_names")
     assert (
         refused.returncode == 78
