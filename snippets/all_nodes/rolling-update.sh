@@ -130,7 +130,9 @@ is_update_stuck() {
 reboot_member() {
     old_boot=$(get_boot_id "$1") || fail_on_node "$1" 'it does not answer.'
     [ -e "$update_locks/$1" ] || fail_on_node "$1" 'it no longer holds the update lock.'
-    printf '%s\n' "reboot $old_boot $2" >>"$update_locks/$1" || fail_on_node "$1" '/etc/pve is not writable.'
+    # The packages may have restarted corosync. pmxcfs is read-only until it has connected again.
+    wait_for 120 'Waiting up to 2 minutes until /etc/pve is writable ...' add_lock_note "$1" "reboot $old_boot $2" ||
+        fail_on_node "$1" '/etc/pve is not writable. See: pvecm status'
     if [ "$1" = "$here" ]; then
         write_report_once
         print_wrapped "When $here has rebooted, log in again, and run:" "$(list_resuming_commands)"
@@ -142,6 +144,11 @@ reboot_member() {
     if [ "$1" = "$here" ]; then finish 4; fi
     wait_for_member "$1" "$old_boot"
     due_step="$1 back "
+}
+
+# add_lock_note NODE LINE: appends the line to the node's update lock, which it never creates.
+add_lock_note() {
+    [ -e "$update_locks/$1" ] && printf '%s\n' "$2" 2>/dev/null >>"$update_locks/$1"
 }
 
 # list_resuming_commands: prints the mounts and the command for a new login. A device may get another name at a boot.
@@ -158,12 +165,19 @@ list_resuming_commands() {
 
 # wait_for_member NODE OLD-BOOT-ID: waits until the node answers with another boot ID, or ends the run.
 wait_for_member() {
-    if has_other_boot "$1" "$2"; then return 0; fi
-    print_wrapped "Waiting up to 15 minutes for $1 ..."
-    boot_deadline=$(($(cut -d . -f 1 /proc/uptime) + 900))
-    until has_other_boot "$1" "$2"; do
-        [ "$(cut -d . -f 1 /proc/uptime)" -lt "$boot_deadline" ] ||
-            fail_on_node "$1" 'it has not come back. Check its console. For the state, run: sh /root/update.sh'
+    wait_for 900 "Waiting up to 15 minutes for $1 ..." has_other_boot "$1" "$2" ||
+        fail_on_node "$1" 'it has not come back. Check its console. For the state, run: sh /root/update.sh'
+}
+
+# wait_for SECONDS NOTICE COMMAND...: repeats the command until it succeeds, and fails after that time. It prints the
+# notice if the first attempt fails.
+wait_for() {
+    wait_deadline=$(($(cut -d . -f 1 /proc/uptime) + $1)) wait_notice=$2
+    shift 2
+    if "$@"; then return 0; fi
+    print_wrapped "$wait_notice"
+    until "$@"; do
+        [ "$(cut -d . -f 1 /proc/uptime)" -lt "$wait_deadline" ] || return 1
         sleep 3
     done
 }

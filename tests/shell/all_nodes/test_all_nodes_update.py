@@ -163,6 +163,17 @@ def test_a_reboot_needs_its_note_and_a_new_boot_id(
     assert (result.status, console.list_events()) == (status, events)
 
 
+def test_the_note_of_a_reboot_waits_until_etc_pve_is_writable_again(console: Console) -> None:
+    """The packages have restarted corosync. A folder in place of the lock rejects the note, as pmxcfs would."""
+    lock_node(console, "pve2")
+    console.set_responses(REBOOT)
+    lock = f"{LOCKS}/pve2"
+    setup = f"rm {lock}; mkdir {lock}; sleep() {{ rmdir {lock} && touch {lock}; }}"
+    result = console.run_functions(f"{STATE}; {setup}\nreboot_member pve2 reason")
+    assert (result.status, result.stderr, console.list_events()) == (0, "", ["pve2 reboot"])
+    assert console.read(lock) == f"reboot {FIRST_BOOT} reason\n"
+
+
 @pytest.mark.parametrize(("declined", "answer"), [("pve2", "no"), ("", "yes")])
 def test_each_question_reaches_the_administrator(console: Console, declined: str, answer: str) -> None:
     lock_node(console, "pve2")
