@@ -174,6 +174,18 @@ def test_the_note_of_a_reboot_waits_until_etc_pve_is_writable_again(console: Con
     assert console.read(lock) == f"reboot {FIRST_BOOT} reason\n"
 
 
+def test_a_note_never_creates_an_update_lock(console: Console) -> None:
+    """The lock may be released while the note waits."""
+    lock_node(console, "pve1")
+    assert console.run_functions(f"{STATE}; add_lock_note pve2 note").status == 1
+    assert console.read(f"{LOCKS}/pve2") is None
+
+
+def test_nothing_is_announced_if_no_wait_is_needed(console: Console) -> None:
+    result = console.run_functions(f"{STATE}; wait_for 1 notice true")
+    assert (result.status, result.output) == (0, "")
+
+
 @pytest.mark.parametrize(("declined", "answer"), [("pve2", "no"), ("", "yes")])
 def test_each_question_reaches_the_administrator(console: Console, declined: str, answer: str) -> None:
     lock_node(console, "pve2")

@@ -57,6 +57,11 @@ def test_nothing_is_installed_if_the_alternative_names_cannot_be_read(server: De
     assert server.list_calls("-y install") == []
 
 
+def test_a_pin_that_cannot_be_staged_ends_the_run(server: DebianTree) -> None:
+    failing_stage = "stage_file() { exit 1; }; records=$(list_network_records)"
+    assert server.run(f"{failing_stage}; stage_link_files; echo continued") == (1, "")
+
+
 def test_a_server_without_initramfs_tools_is_installed(server: DebianTree) -> None:
     (server.root / "bin/update-initramfs").unlink()
     assert "initramfs of the running kernel" not in read_plan(server)
