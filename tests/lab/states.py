@@ -19,6 +19,7 @@ from scripts.nodes import PASSWORD, get_bail_reason
 
 from . import real
 from .cluster import Lab, make_base_layers
+from .node import Node
 
 Form = Callable[[Lab], None]
 
@@ -86,8 +87,14 @@ def formed_by_pvecm(lab: Lab) -> None:
     lab.until_whole(first)
     answers = {"(yes/no": "yes", "assword": PASSWORD}
     for count, name in enumerate(others, 2):
+        lab.until(lambda: _passes_quorum_check(lab[first]), "the first node accepts a join")
         lab[name].run(["pvecm", "add", address[first], "--link0", address[name]], answers=answers, timeout=120).check()
         lab.until_whole(*list(lab.node)[:count])
+
+
+def _passes_quorum_check(node: Node) -> bool:
+    """Proxmox VE tests the mode of this link (check_cfs_quorum). FUSE caches it, so it can lag behind .members."""
+    return node.run("stat -c %A /etc/pve/local").stdout.startswith("lrw")
 
 
 def state(text: str, form: Form = formed, names: Sequence[str] = ()) -> dict[str, Path]:
