@@ -5,6 +5,7 @@ Run `python -m pvegen.reference` to update them. A test fails if they are out of
 
 from __future__ import annotations
 
+import string
 import tomllib
 from pathlib import Path
 
@@ -37,9 +38,8 @@ def render_errors_page(texts: Catalogue) -> str:
     ]
     for code in texts.codes:
         entry = texts.get_diagnostic_texts(code)
-        lines += [f"## {code}: {entry.title}", "", f"> {entry.what}", ">"]
-        lines += [f"> {line}".rstrip() for line in entry.do.strip().splitlines()]
-        lines += ["", "```text", entry.explain.strip(), "```", ""]
+        lines += [f"## {code}: {entry.title}", "", "```text", entry.explain.strip(), "```", ""]
+        lines += _render_general_advice(entry.do)
     lines += [
         "## Retired codes",
         "",
@@ -48,6 +48,13 @@ def render_errors_page(texts: Catalogue) -> str:
     ]
     lines += [f"- {code}: {reason}" for code, reason in texts.retired_codes.items()]
     return "\n".join([*lines, ""])
+
+
+def _render_general_advice(template: str) -> list[str]:
+    """Returns the lines of an error's advice, or none if it makes sense only with the values of a description."""
+    if any(field is not None for _, field, _, _ in string.Formatter().parse(template)):
+        return []
+    return [*(f"> {line}" for line in template.format().strip().splitlines()), ""]
 
 
 # These messages have advice, but only name a feature in the failure text of `need_version`.

@@ -58,11 +58,27 @@ def _list_top_level_tables() -> Iterator[tuple[str, str, str, list[str]]]:
         (header, kind, doc), *subtables = group
         lines = _render_key_rows(kind)
         for inner_header, inner_kind, inner_doc in subtables:
-            lines += [f"## `{inner_header}`", "", inner_doc, "", *_render_key_rows(inner_kind)]
+            rows = _render_key_rows(inner_kind)
+            original = _find_original_header(inner_kind) if rows else inner_header
+            if original != inner_header:
+                rows = [f"It has the keys of {_format_table_link(original)}.", ""]
+            lines += [f"## `{inner_header}`", "", inner_doc, "", *rows]
         yield name, header, doc, lines
     for name, key in Description.KEYS.items():
         if isinstance(key.kind, MapOf):
             yield name, f"[{name}]", key.doc, [f"Type: {describe_type(key.kind)}.", ""]
+
+
+def _find_original_header(table: type[Table]) -> str:
+    """Returns the header under which the reference lists these keys: the least nested one, and not a node's."""
+    headers = [header for header, other, _ in list_tables() if other is table]
+    return min(headers, key=lambda header: (header.count("."), "[node." in header))
+
+
+def _format_table_link(header: str) -> str:
+    """Returns a link from the page of one table to the heading of another."""
+    parts = header.strip("[]").split(".")
+    return f"[`{header}`]({parts[0]}.md#{''.join(parts)})"
 
 
 def _get_top_level_name(table: tuple[str, type[Table], str]) -> str:

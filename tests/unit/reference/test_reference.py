@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 
 from pvegen import reference
+from pvegen.describe.model.lookup import list_tables
+from pvegen.describe.model.spelling import spell_key
 from pvegen.script.site_steps import DOCUMENTED_FUNCTIONS, PLAN_PREFIXES
 
 ROOT = Path(__file__).parents[3]
@@ -49,6 +51,32 @@ def test_every_step_function_and_message_is_fully_explained() -> None:
 def test_the_guide_explains_every_documented_function() -> None:
     named = set(re.findall(r"`(\w+)[` ]", (ROOT / "docs" / "steps.md").read_text("utf-8")))
     assert {*DOCUMENTED_FUNCTIONS, *PLAN_PREFIXES} - named == set()
+
+
+def read_table_section(header: str) -> str:
+    """Returns the generated text below the heading of a table."""
+    page = PAGES[f"description/{header.strip('[]').partition('.')[0]}.md"]
+    return page.partition(f"# `{header}`\n")[2].partition("\n## ")[0]
+
+
+def test_every_key_is_listed_under_its_table_or_under_the_table_that_it_links_to() -> None:
+    _root, *tables = list_tables()
+    linked = {}
+    for header, table, _ in tables:
+        section = read_table_section(header)
+        if link := re.search(r"It has the keys of \[`(.+?)`\]", section):
+            linked[header] = link[1]
+            section = read_table_section(link[1])
+        keys = [spell_key(name) for name, key in table.KEYS.items() if not isinstance(key.kind, type)]
+        assert re.findall(r"(?m)^\| `(\w+)` \|", section) == keys, header
+    assert linked["[[node.bond]]"] == "[[network.bond]]"
+    assert linked["[[firewall.group.rule]]"] == linked["[[node.firewall.rule]]"] == "[[firewall.rule]]"
+
+
+def test_the_errors_page_has_only_advice_without_placeholders() -> None:
+    advice = [line for line in PAGES["errors.md"].splitlines() if line.startswith("> ")]
+    assert "> Write, for example: erasure_coding = { k = 4, m = 2 }" in advice
+    assert [line for line in advice if re.search(r"\{\w+\}", line)] == []
 
 
 def test_no_page_is_left_from_a_removed_table() -> None:
