@@ -25,8 +25,9 @@ def check_ssh_trust_settings(context: CheckContext) -> None:
             _check_ssh_key(context, path, key, key_paths)
     if context.description.ssh.trust == "keys":
         _check_missing_ssh_keys(context)
-    elif key_paths:
-        context.report("unused_node_ssh_keys", next(iter(key_paths.values())))
+    elif user_keys := [path for path in key_paths.values() if "ssh_user_key" in path]:
+        # Host keys have a use with any trust: all_nodes.sh accepts no others from a new node.
+        context.report("unused_node_ssh_keys", user_keys[0])
 
 
 def _check_join_method(context: CheckContext) -> None:

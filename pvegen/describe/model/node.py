@@ -159,7 +159,8 @@ class Node(Table):
     )
     ssh_host_keys: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.SSH_PUBLIC_KEY),
-        'Public host keys of this node; `sh <node>.sh keys` prints them. Needed if `ssh.trust` is "keys".',
+        'Public host keys of this node; `sh <node>.sh keys` prints them. Needed if `ssh.trust` is "keys". '
+        "`all_nodes.sh` accepts no others from a new node.",
         applied_to="`/root/.ssh/known_hosts` of the other nodes",
         example='["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo"]',
         default=(),
