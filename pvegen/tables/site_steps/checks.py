@@ -24,6 +24,8 @@ _SHELL_WIDE_COMMANDS = frozenset({"alias", "cd", "exec", "exit", "set", "trap", 
 _OPEN_VARIABLES = frozenset({"actual", "_"})
 # The environment variables that the node script itself sets.
 _ENVIRONMENT = frozenset({"PATH", "HOME", "TMPDIR"})
+# An error lists this many faulty lines, so that one check is enough for a script of ordinary length.
+_MOST_PLACES = 50
 _INTERNAL_FUNCTION = "site_step_calls_internal_function"
 # Names of this form are meant as functions of ours, even if they are misspelled.
 _DECLARATION = re.compile(r"(?:need|want|expect)_\w+")
@@ -43,7 +45,7 @@ def check_site_steps(context: CheckContext) -> None:
             advice = f" (nearest: {_suggest_function(word)})" if error_name == _INTERNAL_FUNCTION else ""
             faults.setdefault(error_name, []).append(f"{word} in line {line}{advice}")
         for error_name, places in faults.items():
-            shown = places if len(places) <= 5 else [*places[:5], "..."]
+            shown = places if len(places) <= _MOST_PLACES else [*places[:_MOST_PLACES], "..."]
             context.report(error_name, path, value=step.script.path, found=shown)
 
 
