@@ -4,7 +4,7 @@ An edit is one changed key or table of a description; `now` is its new value. Th
 sources that gives an answer:
 
 1. The function `assess_risk` of the table that owns the key. It returns None to leave the decision to the next source.
-2. The rules in this package, for [cluster], [[node]] and [time].
+2. The rules in this package, for `format`, [cluster], [[node]] and [time].
 3. The key itself: Proxmox VE cannot change it, it was deleted, or its declaration has a `risk`.
 4. The step's metadata file. The steps in `edit.steps` already have this risk.
 """
@@ -12,7 +12,7 @@ sources that gives an answer:
 from __future__ import annotations
 
 from pvegen.comparison.deleted_keys import is_replaced, judge_deleted_key
-from pvegen.comparison.rules import cluster, nodes, time_servers
+from pvegen.comparison.rules import cluster, nodes, old_format, time_servers
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.pve.immutable import is_immutable_setting
 from pvegen.script.risks import Risk
@@ -22,7 +22,7 @@ from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.fates import Fate
 from pvegen.tables.keys import owns_path
 
-_CORE_RULES = {"cluster": cluster.assess, "node": nodes.assess, "time": time_servers.assess}
+_CORE_RULES = {"cluster": cluster.assess, "format": old_format.assess, "node": nodes.assess, "time": time_servers.assess}
 
 
 def assess_edit(edit: Edit) -> list[ChangedStep]:

@@ -57,3 +57,21 @@ def test_the_move_to_format_3_counts_as_a_removal(old_format: int) -> None:
     assert comparison.run == ["pve1", "pve2"]
     (change,) = comparison.changes
     assert change.key == "format" and "removes" in {effect.risk for effect in change.effects}
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(
+    ("tables", "steps"),
+    [
+        ('[time]\nservers = ["10.9.0.1"]\n', {}),
+        ('[time]\nservers = ["pve1"]\n', {"time": ["pve1", "pve2"]}),
+        (FIREWALL, {"firewall": ["pve1"]}),
+        ('[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "01:00"\n', {"backup": ["pve1"]}),
+    ],
+)
+def test_the_move_to_format_3_names_the_steps_whose_meaning_changes(tables: str, steps: dict[str, list[str]]) -> None:
+    old = load_description_text("x", set_format(HEAD + tables, 2), as_baseline=True).view
+    assert old is not None
+    (change,) = compare_views(old, load_view(tables)).changes
+    found = {effect.step: effect.nodes for effect in change.effects if effect.risk != "harmless"}
+    assert found == {"exclusive": ["pve1"], **steps}
