@@ -22,7 +22,12 @@ from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.fates import Fate
 from pvegen.tables.keys import owns_path
 
-_CORE_RULES = {"cluster": cluster.assess, "format": old_format.assess, "node": nodes.assess, "time": time_servers.assess}
+_CORE_RULES = {
+    "cluster": cluster.assess,
+    "format": old_format.assess,
+    "node": nodes.assess,
+    "time": time_servers.assess,
+}
 
 
 def assess_edit(edit: Edit) -> list[ChangedStep]:
