@@ -5,7 +5,8 @@
 #
 # The script changes nothing. Its output is plain text that you can review before you pass
 # it on. It has the values of options only if they are known to be harmless (see $harmless_options
-# below), and "<hidden>" for all others. Names and comments of objects count as harmless.
+# below), and "<hidden>" for all others. Names count as harmless, and so do notes and comments
+# without a recognizable password.
 
 # fact WORD...: prints one fact. Control characters are removed, because a file may contain anything.
 fact() {
@@ -393,6 +394,7 @@ print_options() {
     awk_etcnet={{ awk("network/etcnet/model", "network/etcnet/parse", "probe/etcnet") }}
     awk_options={{ awk("shared/harmless", "probe/options") }}
     harmless_options={{ harmless_options }}
+    password_patterns={{ password_patterns }}
     awk_zfs_vdevs={{ awk("disks/vdevs") }}
 }
 
@@ -423,7 +425,7 @@ main() {
         {{ table_calls }}
         print_failed_queries
         # The line count lets the importer notice that a mail program has wrapped long lines.
-    } | awk 'NF { print; lines++ } END { print "lines", lines }'
+    } | awk 'NF { print; lines++ } END { print "lines", lines }' | withhold_passwords || return
     echo end
 }
 

@@ -17,11 +17,12 @@ from pvegen.probe.tables import list_table_probes
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell.awk import quote_awk_program
 from pvegen.shell.library import insert_library
+from pvegen.support.passwords import format_patterns_for_perl
 from pvegen.tables import list_undo_steps
 
 # A placeholder {{ awk("NAME", ...) }}.
 _AWK_FILES = re.compile(r"\{\{ awk\((?P<quoted_names>[^)]*)\) \}\}")
-_SHELL_FILES = ("logins.sh", "applied_script.sh", "records.sh")
+_SHELL_FILES = ("logins.sh", "applied_script.sh", "records.sh", "notes.sh")
 _TABLES_FOLDER = Path(__file__).parents[1] / "tables"
 
 
@@ -45,6 +46,7 @@ def build_probe_script(host_tables: Collection[str] = ()) -> str:
     declaration = load_declaration()
     harmless_options = "\n".join(format_harmless_options(declaration["files"]))
     template = template.replace("{{ harmless_options }}", shlex.quote(harmless_options))
+    template = template.replace("{{ password_patterns }}", shlex.quote(format_patterns_for_perl()))
     template = template.replace("{{ section_files }}", " | ".join(declaration["section-files"]))
     template = insert_library(template, before="main() {")
     return _AWK_FILES.sub(_expand_awk_call, template)

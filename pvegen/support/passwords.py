@@ -122,6 +122,12 @@ def mask_setting(name: str, value: Any) -> Any:
     return mask_passwords(lead + value).removeprefix(lead)
 
 
+def format_patterns_for_perl() -> str:
+    """Return the patterns in ASCII, one on a line, for withhold_passwords in probe/notes.sh."""
+    lines = [_NO_PASSWORD, *(f"{form.random_length} {form.pattern}" for form in _FORMS)]
+    return re.sub(r"[^\0-\x7f]", lambda found: f"\\x{{{ord(found[0]):x}}}", "\n".join(lines))
+
+
 def _list_candidates(text: str) -> Iterator[tuple[Password, int]]:
     """Yield each value in the place of a password, with the `random_length` that it needs."""
     if not re.search(_HINT, text):

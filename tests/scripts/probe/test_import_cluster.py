@@ -186,7 +186,9 @@ def test_the_probe_prints_no_secret() -> None:
             "/etc/pve/domains.cfg",
             "openid: sso\n\tclient-id pve\n\tclient-key hunter2\n\ttfa type=yubico,key=hunter2\n",
         )
-        box.put("/etc/pve/datacenter.cfg", "keyboard: de\nhttp_proxy: http://me:hunter2@proxy:3128\n")
+        box.put(
+            "/etc/pve/datacenter.cfg", "#password%3A hunter2\nkeyboard: de\nhttp_proxy: http://me:hunter2@proxy:3128\n"
+        )
         output = box.run(PROBE).check().stdout
         assert all(line in output for line in ("realm client-id pve\n", "option keyboard: de\n", ":On call\n"))
         assert "storage server 10.0.0.9" in output and "configured vmbr0 further masquerading" in output

@@ -7,9 +7,11 @@ import shlex
 import subprocess
 import tomllib
 from pathlib import Path
+from urllib.parse import quote
 
 import pytest
 from helpers.awk_support import AWKS, get_awk_command
+from helpers.password_samples import CERTAIN, HARMLESS, SECRET, UNCERTAIN
 from helpers.planted_markers import build_planted_files, find_planted
 from helpers.pull_support import make_snapshot, make_view
 
@@ -20,6 +22,7 @@ from pvegen.probe.cluster import import_cluster
 from pvegen.probe.facts import parse_facts
 from pvegen.probe.script import build_probe_script
 from pvegen.pve.harmless import HIDDEN, is_harmless
+from pvegen.support.passwords import find_passwords
 from pvegen.targets import get_builtin_targets
 
 NODE = """\
@@ -42,7 +45,7 @@ def run_probe(folder: Path, files: dict[str, str], awk: str = AWKS[0]) -> str:
         (folder / name).write_text(text)
     script = build_probe_script().removesuffix("main\n").replace("/etc/pve", str(folder))
     script += f'awk() {{ command {shlex.join(get_awk_command(awk))} "$@"; }}\n'
-    script += "print_cluster_objects; print_other_files; print_acme\n"
+    script += "{ print_cluster_objects; print_other_files; print_acme; print_node_options; } | withhold_passwords\n"
     script += "print_corosync_conf\n" if "corosync.conf" in files else ""
     done = subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=True)
     assert done.stderr == ""
@@ -175,3 +178,43 @@ def test_a_user_without_a_password_is_imported_as_not_needing_one(tmp_path: Path
     assert find_planted(facts) == set()
     imported = tomllib.loads(import_facts(tmp_path, facts))["user"]
     assert [user for user in imported if "needs_password" in user] == [{"name": "ann@pve", "needs_password": False}]
+
+
+def make_files_with_notes(note: str) -> dict[str, str]:
+    """Return each kind of file that has free text, with this note."""
+    encoded = quote(note, safe=" =")
+    return {
+        "datacenter.cfg": f"#First line\n#{encoded}\nkeyboard: de\n",
+        "local/config": f"#First line\n#{encoded}\n",
+        "user.cfg": f"user:ann@pve:1:0::::{encoded}::\ngroup:ops::{encoded}:\npool:web:{encoded}:100::\n",
+        "domains.cfg": f"pam: pam\n\tcomment {note}\n",
+        "jobs.cfg": f"vzdump: nightly\n\tschedule 21:00\n\tall 1\n\tstorage local\n\tcomment {encoded}\n",
+        "notifications.cfg": f"sendmail: mail\n\tmailto a@example.org\n\tcomment {note}\n",
+        "firewall/cluster.fw": f"[ALIASES]\noffice 10.0.7.1 # {note}\n",
+    }
+
+
+@pytest.mark.not_quick
+def test_the_probe_withholds_exactly_the_notes_in_which_pvegen_finds_a_password(tmp_path: Path) -> None:
+    notes = [form.format(value) for form in CERTAIN + UNCERTAIN for value in (SECRET, "harbour")] + HARMLESS
+    groups = "".join(f"group:g::{quote(note)}:\n" for note in notes)
+    facts = run_probe(tmp_path, {"user.cfg": groups}).splitlines()
+    withheld = [note for note, fact in zip(notes, facts, strict=True) if quote(note) not in fact]
+    assert withheld == [note for note in notes if find_passwords(note)]
+
+
+@pytest.mark.not_quick
+def test_import_and_pull_leave_out_the_withheld_notes(tmp_path: Path) -> None:
+    assert run_probe(tmp_path, make_files_with_notes("See the vault")).count("See the vault") == 9
+    facts = run_probe(tmp_path, make_files_with_notes(f"IPMI password: {SECRET}"))
+    assert SECRET not in facts
+
+    text = import_facts(tmp_path, facts)
+    assert "withheld" not in text and "First line" not in text
+    assert 'name = "ops"' in text and 'id = "nightly"' in text and 'keyboard = "de"' in text
+
+    snapshot = make_snapshot([facts], make_view('[firewall]\nmanagement = ["10.0.0.0/24"]'))
+    assert "withheld" not in repr(snapshot.entries)
+    for name in ("user/ann@pve", "group/ops", "pool/web", "job/nightly", "firewall/alias/office"):
+        assert "comment" in snapshot.reading.hidden_options[name]
+    assert "description" in snapshot.reading.hidden_options["datacenter"]

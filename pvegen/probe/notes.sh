@@ -1,0 +1,47 @@
+# withhold_passwords <FACTS: replaces each note or comment in which pvegen would recognize a password. The replacement
+# looks like a password too, so "pvegen import" and "pvegen pull" leave that text alone.
+# The first line of $password_patterns matches the values that are no password. Each other line is a way to write one:
+# the length from which a mix of letters and digits counts (0 for any value), and a pattern.
+withhold_passwords() {
+    # shellcheck disable=SC2016 # for perl
+    PATTERNS=$password_patterns perl -e '
+        my ($no_password, @form_lines) = split /\n/, $ENV{PATTERNS};
+        my @forms = map { my ($length, $pattern) = split / /, $_, 2; [$length, qr/$pattern/iu] } @form_lines;
+
+        sub is_random {
+            my ($value, $length) = @_;
+            return 0 if $value =~ /=.*[^=]|^pam_/;
+            return length($value) >= $length && $value =~ /\d/u && $value =~ /[[:alpha:]]/u;
+        }
+
+        sub has_password {
+            my ($line) = @_;
+            my $least_length = $line =~ m{^\s*(#|;|//)} ? 8 : 0;
+            for my $form (@forms) {
+                my ($length, $pattern) = @$form;
+                $length = $least_length if $length < $least_length;
+                while ($line =~ /$pattern/g) {
+                    my ($value, $start) = ($+{value}, $-[0]);
+                    next if $value =~ /^(?:$no_password)/iu;
+                    next if substr($line, 0, $start) =~ /\$\{?\w*$/u;
+                    return 1 if !$length || is_random($value, $length);
+                }
+            }
+            return 0;
+        }
+
+        sub withhold {
+            my ($text) = @_;
+            (my $decoded = $text) =~ s/%([0-9A-F]{2})/chr hex $1/gie;
+            utf8::decode($decoded);
+            return (grep { has_password($_) } split /\r?\n/, $decoded) ? "password=withheld" : $text;
+        }
+
+        my $holder = qr/storage|realm|job|option|node-option|object \S+/;
+        while (<STDIN>) {
+            s/^((?:$holder) (?:comment|description|notes-template|alias):? )(.*)/$1 . withhold("$2")/e;
+            s/^(firewall-comment [^#]*# ?)(.*)/$1 . withhold("$2")/e;
+            s/(?<=:)([^:\n]+)/withhold("$1")/ge if /^account /;
+            print;
+        }'
+}
