@@ -55,7 +55,7 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
     converted = convert_to_description(Source(str(cluster.folder), text=""), dict(cluster.stated))
     if converted.diagnostics:
         return None
-    membership = _read_membership(member, fresh)
+    membership = _read_membership(member, fresh, has_ceph=converted.description.ceph.network is not None)
     if not membership.members or _parse_cluster_name(membership.configuration) != cluster.name:
         return None
     for name, state in json.loads(membership.members).get("nodelist", {}).items():
@@ -161,8 +161,8 @@ class _Membership(NamedTuple):
     returning: list[str]
 
 
-def _read_membership(member: Node, fresh: Collection[str] = ()) -> _Membership:
-    result = member.ssh.run(build_remote_command("members", arguments=sorted(fresh)))
+def _read_membership(member: Node, fresh: Collection[str] = (), *, has_ceph: bool = False) -> _Membership:
+    result = member.ssh.run(build_remote_command("members", arguments=sorted(fresh), has_ceph=int(has_ceph)))
     if result.status:
         raise run_error("command_failed", node=member.name, why=result.err.strip())
     # The output has four sections, each after a heading line "pvegen-NAME".

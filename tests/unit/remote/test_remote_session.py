@@ -410,6 +410,13 @@ def test_leftovers_block_the_scripts_only_if_their_node_returns(
     assert (change and change[1:]) == expected and cluster.nodes[0].ssh.calls[0].arguments == fresh
 
 
+@pytest.mark.parametrize(("tables", "has_ceph"), [("", "0"), ('[ceph]\nnetwork = "10.0.0.0/24"\n', "1")])
+def test_the_query_for_returning_nodes_needs_only_a_described_ceph(tables: str, has_ceph: str) -> None:
+    cluster = make_running_cluster(describe_membership(1, 2), more=tables)
+    find_manual_change(cluster, cluster.nodes[0], ["pve3"])
+    assert cluster.nodes[0].ssh.calls[0].variables == {"has_ceph": has_ceph}
+
+
 def test_a_member_that_is_online_is_not_replaced_by_another_machine() -> None:
     cluster = make_running_cluster(describe_membership(1, 2, 3))
     with raises_message(run_message("other_machine", node="pve3", member="pve1")):
