@@ -17,6 +17,8 @@ from pvegen.tables.files.model import File
 from pvegen.tables.files.template import PLACEHOLDER, collect_values, fill_lines, fill_template, get_placeholder_name
 
 _PROGRAM = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]*|/[A-Za-z0-9_@+,:./-]+")
+# A line of vzdump.conf that limits the number of backups (read_vzdump_defaults in PVE::VZDump). 0 is no limit.
+_RETENTION = re.compile(rb"(?m)^[ \t]*(?:maxfiles:[ \t]*|prune-backups:.*keep-(?!all)[a-z]+=)0*[1-9]")
 
 
 def check_contents(context: CheckContext) -> None:
@@ -37,6 +39,7 @@ def check_contents(context: CheckContext) -> None:
                 _check_lines(context, places[file], fill_lines(file, values))
                 _check_line_keys(context, places[file], file, values)
                 _check_boot_file(context, places[file], file, values)
+                _check_backup_defaults(context, places[file], file, values)
 
 
 def locate_text(here: Path, file: File) -> Path:
@@ -130,3 +133,12 @@ def _check_boot_file(context: CheckContext, here: Path, file: File, values: dict
         return
     if re.search(rb"(?m)^[ \t]*blacklist[ \t]", fill_template(file, file.data, values)):
         context.report("module_blacklist_in_file", (*here, "path"), value=file.path)
+
+
+def _check_backup_defaults(context: CheckContext, here: Path, file: File, values: dict[str, str]) -> None:
+    """Check that vzdump.conf gets no retention, which would prune backups without the consent that a removal needs."""
+    if file.path != "/etc/vzdump.conf":
+        return
+    texts = [fill_template(file, file.data, values), *map(str.encode, fill_lines(file, values).values())]
+    if any(map(_RETENTION.search, texts)):
+        context.report("retention_in_file", locate_text(here, file), underline="key", value=file.path)
