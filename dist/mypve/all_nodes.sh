@@ -705,6 +705,12 @@ outside_nodes='' joining_nodes=''
             exit "$status"'\'' sh "$@" </dev/null 3>&1 7>&- 8>&- 9>&-
     }
 
+    # watch_queries: records the failed queries from now on. Call forget_failed_queries before the script exits.
+    watch_queries() {
+        query_log=/run/pvegen-queries.$$
+        forget_failed_queries # those of a killed process with the same ID
+    }
+
     # run_query COMMAND...: runs a read-only program whose answer is needed, and returns its status. If it fails, the script
     # shows its message, and neither changes anything nor reports a result that may depend on the answer.
     run_query() {
@@ -786,6 +792,11 @@ outside_nodes='' joining_nodes=''
         [ -n "${query_log:-}" ] && [ -e "$query_log.needed" ]
     }
 
+    # has_failed_query: returns whether any query has failed.
+    has_failed_query() {
+        [ -n "${query_log:-}" ] && { [ -e "$query_log.needed" ] || [ -e "$query_log.optional" ]; }
+    }
+
     # accept_failed_queries: lets the script go on, because the caller deals with the failures. Their messages are kept.
     accept_failed_queries() {
         if ! has_unanswered_query; then return 0; fi
@@ -793,8 +804,31 @@ outside_nodes='' joining_nodes=''
         rm -f "$query_log.needed"
     }
 
+    # take_failed_queries: prints each failed query once, with its message, and forgets them. Filter the output for secrets.
+    take_failed_queries() {
+        if ! has_failed_query; then return 0; fi
+        # An entry is the command after \001, the status after \002, and the message, of which the last lines are shown.
+        cat "$query_log.needed" "$query_log.optional" 2>/dev/null | awk '\''
+            function shorten(text, size) { return length(text) > size ? substr(text, 1, size) " ..." : text }
+            function print_entry(    entry, i) {
+                entry = command " (exit status " status ")"
+                for (i = (count > 8 ? count - 7 : 1); i <= count; i++) entry = entry "\n  " lines[i]
+                if (command != "" && !seen[entry]++ && ++shown <= 5) print entry
+            }
+            /^\001/ { print_entry(); command = shorten(substr($0, 2), 120); status = ""; count = 0; next }
+            /^\002/ { status = substr($0, 2); next }
+            status != "" && NF { lines[++count] = shorten($0, 400) }
+            END { print_entry() }'\''
+        forget_failed_queries
+    }
+
+    forget_failed_queries() {
+        if has_failed_query; then rm -f "$query_log.needed" "$query_log.optional"; fi
+    }
+
     # Prints the corosync configuration, the member list and the node directories. The arguments are new machines: it
     # also prints those for whose name an earlier machine has left a certificate, a Ceph monitor or a metadata server.
+    # If $has_ceph is 1, it fails unless Ceph answers. Otherwise ceph.conf may be the leftover of a removed Ceph.
     echo pvegen-cluster
     cat /etc/pve/corosync.conf
     echo pvegen-members
@@ -802,6 +836,7 @@ outside_nodes='' joining_nodes=''
     echo pvegen-folders
     ls /etc/pve/nodes
     echo pvegen-returning
+    watch_queries
     for new_node do
         if [ -e "/etc/pve/nodes/$new_node/pve-ssl.pem" ]; then
             echo "$new_node"
@@ -811,6 +846,11 @@ outside_nodes='' joining_nodes=''
             echo "$new_node"
         fi
     done
+    if [ "$has_ceph" = 1 ] && has_unanswered_query; then
+        take_failed_queries >&2
+        exit 1
+    fi
+    forget_failed_queries
 '
 }
 
@@ -3955,6 +3995,12 @@ limit_disk_query() {
         exit "$status"' sh "$@" </dev/null 3>&1 7>&- 8>&- 9>&-
 }
 
+# watch_queries: records the failed queries from now on. Call forget_failed_queries before the script exits.
+watch_queries() {
+    query_log=/run/pvegen-queries.$$
+    forget_failed_queries # those of a killed process with the same ID
+}
+
 # run_query COMMAND...: runs a read-only program whose answer is needed, and returns its status. If it fails, the script
 # shows its message, and neither changes anything nor reports a result that may depend on the answer.
 run_query() {
@@ -4036,11 +4082,38 @@ has_unanswered_query() {
     [ -n "${query_log:-}" ] && [ -e "$query_log.needed" ]
 }
 
+# has_failed_query: returns whether any query has failed.
+has_failed_query() {
+    [ -n "${query_log:-}" ] && { [ -e "$query_log.needed" ] || [ -e "$query_log.optional" ]; }
+}
+
 # accept_failed_queries: lets the script go on, because the caller deals with the failures. Their messages are kept.
 accept_failed_queries() {
     if ! has_unanswered_query; then return 0; fi
     (umask 077 && cat "$query_log.needed" >>"$query_log.optional") 2>/dev/null
     rm -f "$query_log.needed"
+}
+
+# take_failed_queries: prints each failed query once, with its message, and forgets them. Filter the output for secrets.
+take_failed_queries() {
+    if ! has_failed_query; then return 0; fi
+    # An entry is the command after \001, the status after \002, and the message, of which the last lines are shown.
+    cat "$query_log.needed" "$query_log.optional" 2>/dev/null | awk '
+        function shorten(text, size) { return length(text) > size ? substr(text, 1, size) " ..." : text }
+        function print_entry(    entry, i) {
+            entry = command " (exit status " status ")"
+            for (i = (count > 8 ? count - 7 : 1); i <= count; i++) entry = entry "\n  " lines[i]
+            if (command != "" && !seen[entry]++ && ++shown <= 5) print entry
+        }
+        /^\001/ { print_entry(); command = shorten(substr($0, 2), 120); status = ""; count = 0; next }
+        /^\002/ { status = substr($0, 2); next }
+        status != "" && NF { lines[++count] = shorten($0, 400) }
+        END { print_entry() }'
+    forget_failed_queries
+}
+
+forget_failed_queries() {
+    if has_failed_query; then rm -f "$query_log.needed" "$query_log.optional"; fi
 }
 
 # awk_access_items: is_access_item returns whether a step's record of this name gives access. A user's permission to log
