@@ -41,13 +41,16 @@ def render_description_pages(project: Path) -> dict[str, str]:
 
 def render_deleted_keys_page() -> str:
     """Returns the generated part of deleted-keys.md: the keys that are unset or reset when they are deleted."""
-    lines = ["| Table | Unset by any `apply` | Reset by a plan |", "|---|---|---|"]
+    headers_by_keys: dict[tuple[str, str], list[str]] = {}
     for header, table, _ in list_tables():
         name = header.strip("[]")
         unset = [f"`{spell_key(key)}`" for key in table.KEYS if is_unset_if_deleted(name, key)]
         reset = [f"`{spell_key(key)}`" for key in table.KEYS if is_reset_if_deleted(name, key)]
         if unset or reset:
-            lines.append(_format_row(f"`{header}`", ", ".join(unset), ", ".join(reset)))
+            headers_by_keys.setdefault((", ".join(unset), ", ".join(reset)), []).append(f"`{header}`")
+
+    lines = ["| Table | Unset by any `apply` | Reset by a plan |", "|---|---|---|"]
+    lines += [_format_row(", ".join(headers), *keys) for keys, headers in headers_by_keys.items()]
     return "\n".join([*lines, ""])
 
 
