@@ -12,7 +12,7 @@ from __future__ import annotations
 import hashlib
 import shlex
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 from typing import TextIO
@@ -28,10 +28,10 @@ from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
 from pvegen.messages.errors import InternalError, UserError
-from pvegen.output import collapsed, manifest, parts, uncommitted
+from pvegen.output import collapsed, manifest, parts, reviewed, uncommitted
 from pvegen.output.check import CheckOptions, check_folders, explain_wrongly_tracked_files
 from pvegen.output.folder import Folder
-from pvegen.output.manifest import MANIFEST, SUMS
+from pvegen.output.manifest import COMPLETE_MANIFEST, MANIFEST, SUMS
 from pvegen.output.previous import PreviousBuild, read_previous_build
 from pvegen.script import site_steps
 from pvegen.shell import layout
@@ -167,34 +167,35 @@ def _render_clusters(
     """
     renderer = Renderer(site)
     for view in views:
-        folder, scripts = _render_cluster(view, targets, renderer, _list_custom_snippets(site))
-        folder = _add_parts(folder, scripts)
-        customized = _list_customized_files(folder, view, targets) if site else []
-        folders.append(_add_git_files(folder, view, customized, parts_only=parts_only))
+        files, scripts = _render_cluster(view, targets, renderer)
+        part_files = _split_into_parts(scripts)
+        customized = _list_customized_files(files | part_files, view, targets) if site else []
+
+        digests = _compute_checksums(files)
+        runbook = [name for name in files if name not in {f"{node.name}.sh" for node in view.nodes}]
+        render_manifest = partial(manifest.render_manifest, view, runbook=runbook, snippets=_list_custom_snippets(site))
+        files |= part_files | {SUMS: manifest.format_sha256sums(digests)}
+        if view.description.cluster.commit_scripts is False and not parts_only:
+            render_manifest = partial(render_manifest, customized=customized, targets=targets.hash_site_files())
+            folders.append(_commit_reviewed_files(view, files, customized, digests, render_manifest))
+        else:
+            files[MANIFEST] = render_manifest(digests).encode()
+            folders.append(_commit_all_parts(view, files, customized, parts_only=parts_only))
         yield from scripts
 
 
-def _render_cluster(
-    view: View, targets: Targets, renderer: Renderer, snippets: list[str]
-) -> tuple[Folder, list[RenderedScript]]:
-    """Renders all output files of one cluster in memory, and returns (the output folder, the node scripts)."""
+def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[dict[str, bytes], list[RenderedScript]]:
+    """Renders the scripts and the runbook of one cluster in memory, and returns (the files, the node scripts)."""
     from pvegen.runbook import render_runbook
 
     target = targets.load(view.description.cluster.target)
     scripts = plan_node_scripts(view, target)
     rendered = [renderer.render_script(script) for script in scripts]
     files = {f"{script.node}.sh": script.text.encode() for script in rendered}
-    digests = _compute_checksums(files)
 
-    texts = render_runbook(view, target, scripts, rendered, digests, renderer)
+    texts = render_runbook(view, target, scripts, rendered, _compute_checksums(files), renderer)
     texts |= _render_helper_scripts(view, targets, renderer)
-    other_files = {name: text.encode() for name, text in texts.items()}
-    files |= other_files
-    digests |= _compute_checksums(other_files)
-
-    files[MANIFEST] = manifest.render_manifest(view, digests, list(other_files), snippets).encode()
-    files[SUMS] = manifest.format_sha256sums(digests)
-    return Folder(view.description.cluster.name, files), rendered
+    return files | {name: text.encode() for name, text in texts.items()}, rendered
 
 
 def _render_helper_scripts(view: View, targets: Targets, renderer: Renderer) -> dict[str, str]:
@@ -203,46 +204,52 @@ def _render_helper_scripts(view: View, targets: Targets, renderer: Renderer) -> 
     return {name: renderer.render_auxiliary_script(name, values) for name, values in helpers.items()}
 
 
-def _add_parts(folder: Folder, scripts: list[RenderedScript]) -> Folder:
-    """Adds the parts of the node scripts to a cluster's output, and the version and checksum of the shared ones."""
-    files = folder.files | parts.split_scripts_into_part_files(scripts)
+def _split_into_parts(scripts: list[RenderedScript]) -> dict[str, bytes]:
+    """Returns the parts of the node scripts."""
+    files = parts.split_scripts_into_part_files(scripts)
     for script in scripts:
-        if parts.assemble_script(files, script.node) != files[f"{script.node}.sh"]:
+        if parts.assemble_script(files, script.node) != script.text.encode():
             raise InternalError(f"{script.node}.sh is not the concatenation of its parts")
-    return folder._replace(files=files | {collapsed.VERSION: collapsed.render_version_file(__version__, files)})
+    return files
 
 
-def _list_customized_files(folder: Folder, view: View, targets: Targets) -> list[str]:
+def _list_customized_files(files: dict[str, bytes], view: View, targets: Targets) -> list[str]:
     """Returns the shared parts and helper scripts that pvegen would not build without the custom snippets."""
-    renderer, target = Renderer(), targets.load(view.description.cluster.target)
-    scripts = [renderer.render_script(script) for script in plan_node_scripts(view, target)]
-    helpers = _render_helper_scripts(view, targets, renderer)
-
-    builtin_contents = set(parts.split_scripts_into_part_files(scripts).values())
-    builtin_contents |= {text.encode() for text in helpers.values()}
-    # A custom step can call a chapter that no built-in step of these scripts needs.
-    builtin_contents |= {chapter.text.encode() for script in scripts for chapter in script.runtime.chapters}
-
-    shared_files = [*collapsed.list_shared_parts(folder.files), *helpers]
-    return [name for name in shared_files if folder.files[name] not in builtin_contents]
+    plans = plan_node_scripts(view, targets.load(view.description.cluster.target))
+    helpers = _render_helper_scripts(view, targets, Renderer())
+    customized_helpers = [name for name, text in helpers.items() if files[name] != text.encode()]
+    return [*reviewed.list_customized_parts(files, plans), *customized_helpers]
 
 
-def _add_git_files(folder: Folder, view: View, customized: list[str], *, parts_only: bool) -> Folder:
-    """Adds .gitattributes to a cluster's output, and .gitignore unless all files are committed."""
-    nodes = [node.name for node in view.nodes]
-    if view.description.cluster.commit_scripts is False and not parts_only:
-        hidden = {name: folder.files[name] for name in collapsed.list_hidden_files(folder.files, nodes, customized)}
-        git_files = {
-            parts.GITATTRIBUTES: collapsed.render_gitattributes_without_scripts(nodes),
-            parts.GITIGNORE: uncommitted.render_record(hidden),
-        }
-        return Folder(folder.name, folder.files | git_files, ignored=(*hidden, parts.GITIGNORE))
+def _commit_reviewed_files(
+    view: View,
+    files: dict[str, bytes],
+    customized: list[str],
+    digests: dict[str, str],
+    render_manifest: Callable[..., str],
+) -> Folder:
+    """Returns a cluster's output for `commit_scripts = false`."""
+    committed = reviewed.select_reviewed_files(files, (node.name for node in view.nodes), customized)
+    committed[MANIFEST] = render_manifest(digests=None).encode()
 
-    files = folder.files | {parts.GITATTRIBUTES: collapsed.render_gitattributes(nodes, customized)}
+    local = {name: content for name, content in files.items() if name not in committed}
+    local[COMPLETE_MANIFEST] = render_manifest(digests, committed=_compute_checksums(committed)).encode()
+    local[parts.GITIGNORE] = uncommitted.render_record(local)
+    committed[parts.GITATTRIBUTES] = collapsed.ATTRIBUTES_WITHOUT_SCRIPTS
+    return Folder(view.description.cluster.name, committed | local, ignored=tuple(local))
+
+
+def _commit_all_parts(view: View, files: dict[str, bytes], customized: list[str], *, parts_only: bool) -> Folder:
+    """Returns a cluster's output for a repository that has the shared code."""
+    name, nodes = view.description.cluster.name, [node.name for node in view.nodes]
+    files = files | {
+        collapsed.VERSION: collapsed.render_version_file(__version__, files),
+        parts.GITATTRIBUTES: collapsed.render_gitattributes(nodes, customized),
+    }
     if not parts_only:
-        return Folder(folder.name, files)
+        return Folder(name, files)
     files[parts.GITIGNORE] = collapsed.render_gitignore(nodes)
-    return Folder(folder.name, files, ignored=tuple(collapsed.list_repeating_files(nodes)))
+    return Folder(name, files, ignored=tuple(collapsed.list_repeating_files(nodes)))
 
 
 def _compute_checksums(files: dict[str, bytes]) -> dict[str, str]:

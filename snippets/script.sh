@@ -80,6 +80,23 @@ fi
 if [ "$copy" = "$0" ]; then trap - EXIT; fi
 set -u
 
+{!# Almost every change rewrites one of these lines, so they are a part of their own. It ends at the first empty line. #!}
+{{ t("head.summary", node=node) | comment(116) }}
+step_names='{{ step_names | sh }}'
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files={{ steps | selectattr("undoes_files") | map(attribute="name") | join(" ") | string }}
+member_undoes_units={{ steps | selectattr("undoes_units") | map(attribute="name") | join(" ") | string }}
+{% if watches %}
+# The watch reports the findings of these steps once for the whole cluster.
+cluster_steps={{ steps | selectattr("of_cluster") | map(attribute="name") | join(" ") | string }}
+{% endif %}
+{% for row in secrets.split() | rows %}
+secret_names={% if not loop.first %}$secret_names{% endif %}{{ (("" if loop.first else " ") ~ row | join(" ")) | string }}
+{% endfor %}
+{% if cluster_checksum %}
+cluster_build={{ cluster_checksum | string }} # the checksum of the cluster-wide settings
+{% endif %}
+
 {{ t("head.words") | comment(116) }}
 {{ t("head.undoes") | comment(116) }}
 
@@ -107,9 +124,6 @@ unit_names={% if not loop.first %}$unit_names{% endif %}{{ (("" if loop.first el
 sshd_unit={{ ssh_unit | string }}
 root_by_key={{ root_by_key | string }} # this sshd's spelling of "keys only"
 {% endif %}
-{% if secrets %}
-secret_names={{ secrets | string }}
-{% endif %}
 {% if certified_joiners %}
 certified_joiners={{ certified_joiners | string }} # these get a custom or ACME certificate once they have joined
 {% endif %}
@@ -126,16 +140,7 @@ limit_{{ name | sh }}={{ seconds }}
 {% endfor %}
 
 {% endif %}
-# On a cluster member, rollback undoes only the files, and the units, of these steps.
-member_undoes_files={{ steps | selectattr("undoes_files") | map(attribute="name") | join(" ") | string }}
-member_undoes_units={{ steps | selectattr("undoes_units") | map(attribute="name") | join(" ") | string }}
-{% if watches %}
-# The watch reports the findings of these steps once for the whole cluster.
-cluster_steps={{ steps | selectattr("of_cluster") | map(attribute="name") | join(" ") | string }}
-{% endif %}
-
 {{ t("head.order") | comment }}
-step_names='{{ step_names | sh }}'
 each_step() {
 {% for step in steps %}
     if step {{ step.name | sh }} {{ step.title_word }}; then {% if step.is_batched %}in_batch {% endif %}step_{{ step.function | sh }}; fi

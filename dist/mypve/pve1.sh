@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0c6a5952761a0f5dd43c399c7439dd1ceca590b1f712d14f03587e87da46b080'
+digest='9640c0300ea11a98c23a2a63d6cc8ba61973efc50f50a9accf0b2f945a1553e4'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -95,6 +95,13 @@ fi
 if [ "$copy" = "$0" ]; then trap - EXIT; fi
 set -u
 
+# A summary of the steps of node pve1, which follow.
+step_names='host time bridge mirror names ssh root-login rrdcached stub services trust create manager datacenter health exclusive'
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time mirror rrdcached'
+member_undoes_units='time'
+cluster_build='22fbe49e73541699' # the checksum of the cluster-wide settings
+
 # Every step runs twice. The "need" phase tests the need_... lines: if any of these requirements fails, nothing is
 # changed. The "want" phase handles the want_... lines, which declare the desired state: check shows the differences,
 # apply fixes them, verify fails on them. expect_... lines test the running system. A comment explains each function
@@ -117,12 +124,7 @@ unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
 root_by_key='without-password' # this sshd's spelling of "keys only"
 
-# On a cluster member, rollback undoes only the files, and the units, of these steps.
-member_undoes_files='time mirror rrdcached'
-member_undoes_units='time'
-
 # The steps, in order.
-step_names='host time bridge mirror names ssh root-login rrdcached stub services trust create manager datacenter health exclusive'
 each_step() {
     if step host 'host and system requirements'; then step_host; fi
     if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
@@ -153,7 +155,7 @@ step_host() {
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
     # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
-    need_cluster_build 22fbe49e73541699 pve1
+    need_cluster_build "$cluster_build" pve1
     # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
     # permissions are recorded in /etc/pve/pvegen-described.
     set_described_objects <<'END'

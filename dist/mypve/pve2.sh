@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3af2f6e83cccd2236c0b0d0ab5271c6db658f5ab82ce0015cdad1318006e09e6'
+digest='b2cfea4917209322c46950b9d8e24409eb5995493db3cecbc4434b75045f136a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -93,6 +93,13 @@ fi
 if [ "$copy" = "$0" ]; then trap - EXIT; fi
 set -u
 
+# A summary of the steps of node pve2, which follow.
+step_names='host time bridge mirror names ssh root-login rrdcached stub services trust join manager health'
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time mirror rrdcached'
+member_undoes_units='time'
+cluster_build='22fbe49e73541699' # the checksum of the cluster-wide settings
+
 # Every step runs twice. The "need" phase tests the need_... lines: if any of these requirements fails, nothing is
 # changed. The "want" phase handles the want_... lines, which declare the desired state: check shows the differences,
 # apply fixes them, verify fails on them. expect_... lines test the running system. A comment explains each function
@@ -116,12 +123,7 @@ unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
 root_by_key='without-password' # this sshd's spelling of "keys only"
 
-# On a cluster member, rollback undoes only the files, and the units, of these steps.
-member_undoes_files='time mirror rrdcached'
-member_undoes_units='time'
-
 # The steps, in order.
-step_names='host time bridge mirror names ssh root-login rrdcached stub services trust join manager health'
 each_step() {
     if step host 'host and system requirements'; then step_host; fi
     if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
@@ -150,7 +152,7 @@ step_host() {
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
     # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
-    need_cluster_build 22fbe49e73541699 pve1
+    need_cluster_build "$cluster_build" pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

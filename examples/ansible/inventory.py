@@ -10,6 +10,7 @@ import json
 import os
 import tomllib
 from pathlib import Path
+from typing import Any
 
 SSH = {
     "ansible_user": "root",
@@ -25,6 +26,17 @@ def has_checksum(path: Path, checksum: str) -> bool:
     return path.is_file() and hashlib.sha256(path.read_bytes()).hexdigest() == checksum
 
 
+def list_current_checksums(path: Path, manifest: dict[str, Any]) -> dict[str, str]:
+    """Return the SHA-256 of each script, or nothing if the local build does not belong to the committed files."""
+    # With commit_scripts = false, only the local build has checksums. It can be left from another branch.
+    local_path = path.parent / "parts/manifest.toml"
+    if "description" not in manifest and local_path.is_file():
+        local = tomllib.loads(local_path.read_text("utf-8"))
+        if all(has_checksum(path.parent / name, checksum) for name, checksum in local["committed"].items()):
+            manifest = local
+    return {script["file"]: script["sha256"] for script in manifest["script"] if "sha256" in script}
+
+
 def main() -> None:
     """Print it, as `ansible-inventory --list` wants it."""
     found: dict[str, dict[str, object]] = {}
@@ -34,6 +46,7 @@ def main() -> None:
         cluster = manifest["cluster"]
         clusters.append(cluster)
         scripts = {script["file"]: script for script in manifest["script"]}
+        checksums = list_current_checksums(path, manifest)
         stated = {node["name"]: node for node in manifest["stated"]["node"]}
         lets_in = manifest["join"] == "ssh" and manifest["trust"] == "password"
         found[cluster] = {"nodes": [f"{scripts[file]['node']}.{cluster}" for file in manifest["order"]]}
@@ -48,7 +61,7 @@ def main() -> None:
                 "node_name": name,
                 "script": str(path.with_name(file).resolve()),
                 # Git does not update a script that is not committed.
-                "script_is_current": has_checksum(path.with_name(file), script["sha256"]),
+                "script_is_current": has_checksum(path.with_name(file), checksums.get(file, "")),
                 # The member that must authorize this node for the join, unless the description has the keys.
                 "member": f"{member}.{cluster}" if member and lets_in else "",
                 # Ansible would leave the required password in a file on the node.

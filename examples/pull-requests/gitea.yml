@@ -1,6 +1,9 @@
 # For Gitea and Forgejo: .gitea/workflows/cluster.yml. It uses no action, because those come from the internet.
 name: cluster
-on: pull_request
+on:
+  pull_request:
+  push:
+    branches: [main]
 # Since Gitea 1.26, the default token may be read-only.
 permissions:
   contents: read
@@ -17,7 +20,7 @@ jobs:
       - name: Check out
         env:
           TOKEN: ${{ github.token }}
-          TARGET: ${{ github.event.pull_request.base.ref }}
+          TARGET: ${{ github.event.pull_request.base.ref || github.ref_name }}
         run: |
           git init -q .
           git -c credential.helper="!f() { echo username=job; echo password=\$TOKEN; }; f" \

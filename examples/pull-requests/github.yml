@@ -1,7 +1,10 @@
 # For GitHub: .github/workflows/cluster.yml
 name: cluster
 # Never use pull_request_target: it would run a fork's files with write access.
-on: pull_request
+on:
+  pull_request:
+  push:
+    branches: [main]
 permissions:
   contents: read
   pull-requests: write
@@ -18,7 +21,7 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - name: Review
-        run: sh ci/review.sh "origin/$GITHUB_BASE_REF" cluster.toml
+        run: sh ci/review.sh "origin/${GITHUB_BASE_REF:-$GITHUB_REF_NAME}" cluster.toml
       - name: Comment
         # The token of a fork's pull request cannot write.
         if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}

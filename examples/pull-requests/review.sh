@@ -2,6 +2,7 @@
 # Usage: sh ci/review.sh TARGET DESCRIPTION...
 # Checks a pull request against the revision TARGET, and writes its effects to review.md and to the job's log.
 # It fails unless all of dist/ is what the pinned pvegen builds from these descriptions. It contacts no node.
+# On the main branch, TARGET is that branch itself: a merge of two current builds can still be stale.
 #
 #   PVEGEN    the path or URL of pvegen's wheel, with its dependencies in the same folder; or git+URL@COMMIT
 #   FORGE     gitea (also for Forgejo), github or gitlab
@@ -32,7 +33,8 @@ run_with_folders() {
 # its temporary folders.
 reject_other_builds() {
     files=$(
-        git diff --name-only --diff-filter=d "$base" -- ':(top,attr:linguist-generated gitlab-generated)' ':!dist' &&
+        git diff --name-only --diff-filter=d "$base" -- ':(top,attr:linguist-generated gitlab-generated)' \
+            ':(top,glob)**/parts/VERSION' ':(top,glob)**/parts/node-*.sh' ':!dist' &&
             git diff --name-only --diff-filter=d "$base" -- 'dist/.pvegen-*'
     )
     [ -z "$files" ] && return
@@ -42,9 +44,10 @@ reject_other_builds() {
 
 # Prints the commit that the reviewer sees. GitHub, and GitLab for merged results, check out a temporary merge instead.
 print_reviewed_commit() {
-    case $FORGE in
-        github) git rev-parse -q --verify 'HEAD^2' || git rev-parse HEAD ;;
-        gitlab) git rev-parse "${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-HEAD}" ;;
+    case $FORGE,${GITHUB_EVENT_NAME:-} in
+        github,push) git rev-parse HEAD ;;
+        github,*) git rev-parse -q --verify 'HEAD^2' || git rev-parse HEAD ;;
+        gitlab,*) git rev-parse "${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-HEAD}" ;;
         *) git rev-parse HEAD ;;
     esac
 }

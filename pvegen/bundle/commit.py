@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import subprocess
 import time
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -17,7 +18,7 @@ from pvegen.comparison.stale_build import find_built_description
 from pvegen.describe.load import load_unchecked_description
 from pvegen.messages.errors import print_error
 from pvegen.output.manifest import MANIFEST, Manifest, parse_manifest
-from pvegen.support.git import read_git_output
+from pvegen.support.git import read_git_output, run_git
 
 UNCOMMITTED, _UNKNOWN = "uncommitted", "unknown"
 
@@ -86,7 +87,7 @@ def _find_uncommitted_file(repository: Path, files: list[str], snippets: tuple[s
 
 
 def _explain_other_scripts(repository: Path, manifest: Manifest) -> str:
-    """Returns a warning if HEAD has builds of this cluster, and none of them has the manifest's checksums."""
+    """Returns a warning if HEAD has builds of this cluster, and none of them is the manifest's build."""
     warning = ""
     for path in read_git_output(repository, "ls-tree", "-r", "-z", "--name-only", "--full-tree", "HEAD").split("\0"):
         if not f"/{path}".endswith(f"/{manifest.cluster}/{MANIFEST}"):
@@ -95,8 +96,13 @@ def _explain_other_scripts(repository: Path, manifest: Manifest) -> str:
             committed = parse_manifest(read_git_output(repository, "cat-file", "blob", f"HEAD:{path}"))
         except ValueError:
             continue  # another program's file
-        if committed.digests == manifest.digests:
+        if committed.digests == manifest.digests or manifest.belongs_to(partial(_read_beside, repository, path)):
             return ""
         key = "uncommitted_build" if committed.version == manifest.version else "uncommitted_version"
         warning = format_bundle_message(key, file=path, committed=committed.version, version=manifest.version)
     return warning
+
+
+def _read_beside(repository: Path, manifest_path: str, name: str) -> bytes:
+    """Returns a file of HEAD from the folder of a manifest, or nothing if it is missing."""
+    return run_git(repository, "cat-file", "blob", f"HEAD:{manifest_path.removesuffix(MANIFEST)}{name}").stdout

@@ -11,7 +11,7 @@ from pvegen.bundle.change_runbook import RUNBOOK_FILES, read_change_runbook
 from pvegen.bundle.commit import format_commit_line
 from pvegen.bundle.start import render_change_start, render_start_here
 from pvegen.output import collapsed, lock, uncommitted
-from pvegen.output.folder import read_built_file
+from pvegen.output.folder import find_manifest, read_built_file
 from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_folder_manifest
 from pvegen.output.parts import REVIEW_NAMES
 from pvegen.probe.script import build_probe_script
@@ -59,7 +59,8 @@ def read_build_folder(folder: Path) -> tuple[list[str], dict[str, bytes]]:
     try:
         with lock.lock_folder(folder.parent):
             names = sorted(entry.name for entry in folder.iterdir() if not is_file_manager_file(entry))
-            return names, {name: read_built_file(folder / name) for name in names if (folder / name).is_file()}
+            paths = {name: folder / name for name in names} | {MANIFEST: find_manifest(folder)}
+            return names, {name: read_built_file(path) for name, path in paths.items() if path.is_file()}
     except OSError as error:
         raise make_bundle_error("unreadable", path=error.filename or folder, why=error) from error
 
@@ -92,7 +93,7 @@ def read_manifest(where: str, files: dict[str, bytes]) -> Manifest:
             continue
         if file in files and hashlib.sha256(textfile.normalize_text_bytes(files[file])).hexdigest() == digest:
             raise make_bundle_error("line_ends", path=where, file=file)
-        if collapsed.commits_only_visible_files(files):
+        if collapsed.commits_only_visible_files(files) or not manifest.has_checksums:
             raise make_bundle_error("not_built_here", path=where, file=file, version=manifest.version)
         raise make_bundle_error("not_as_built" if file in files else "missing", path=where, file=file)
     return manifest

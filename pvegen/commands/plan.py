@@ -15,7 +15,7 @@ from pvegen.commands.workflow.command_line import build_and_run, change_options,
 from pvegen.comparison.stale_build import warn_of_stale_build
 from pvegen.describe.load import DEFAULT
 from pvegen.messages.errors import EXIT_FAILURE, UserError, print_error
-from pvegen.node_output.built import find_build, get_build_folder, load_build
+from pvegen.node_output.built import NotBuiltError, find_build, get_build_folder, load_build
 from pvegen.node_output.plans import plan_message
 from pvegen.node_output.plans.parser import SUFFIX, SavedPlan, load_plan, parse_plan
 from pvegen.node_output.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
@@ -117,6 +117,8 @@ def _find_usable_build(cluster: str) -> Build | None:
     """Load the cluster's build from dist/. Return None if it is missing or its scripts are not assembled."""
     try:
         return find_build(cluster)
+    except NotBuiltError:
+        raise  # an outdated plan would pass
     except UserError as error:
         if read_previous_build(get_build_folder(cluster)).has_conflict:
             print_error(str(error))

@@ -10,6 +10,7 @@ from typing import Any
 
 import click
 
+from pvegen import __version__
 from pvegen.bundle import file
 from pvegen.commands import options
 from pvegen.commands.report_input import open_report
@@ -124,7 +125,13 @@ def _find_past_build(folder: Path, build: Build | None, receipt: Receipt) -> Pas
     """Searches the git history for the version of the script that a node ran."""
     if build is None:
         return None
-    return find_build_in_history(folder, receipt.node, receipt.script, build.digests[receipt.node])
+    found = find_build_in_history(folder, receipt.node, receipt.script, build.digests[receipt.node])
+    if found or receipt.pvegen != __version__:
+        return found
+
+    from pvegen.node_output.receipts.rebuilt_history import find_commit_that_builds  # it loads slowly
+
+    return find_commit_that_builds(folder, receipt.node, receipt.script)
 
 
 def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], list[Remark], list[ClusterReport]]:

@@ -2,7 +2,7 @@
 
 A built folder, such as dist/office (`place`), has the scripts and a manifest. The manifest stores the description that
 they were built from (`stated`) and its checksum (`digest`). Each script is also stored in parts: the node's own code is
-in parts/node-NAME.sh, and parts/VERSION has the checksum of the code that all nodes share.
+in parts/node-NAME.sh, and parts/VERSION identifies the code that all nodes share.
 """
 
 from __future__ import annotations
@@ -23,7 +23,8 @@ from pvegen.describe.derivation.views import View
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.messages.catalogue import escape_unprintable, make_user_error
 from pvegen.messages.diagnostic import Diagnostic
-from pvegen.output.collapsed import VERSION, commits_only_visible_files, render_version_file
+from pvegen.output import reviewed
+from pvegen.output.collapsed import VERSION, commits_only_visible_files, list_shared_parts, render_version_file
 from pvegen.output.folder import read_built_files
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.output.parts import PARTS, assemble_script, split_scripts_into_part_files
@@ -124,7 +125,7 @@ def find_committed_build(
 
 
 def _compare_scripts_with_fresh_build(
-    manifest: Manifest, files: Mapping[str, bytes], plans: Iterable[Script], snippets: Path | None
+    manifest: Manifest, files: Mapping[str, bytes], plans: Sequence[Script], snippets: Path | None
 ) -> CodeChanges:
     """Compares the scripts of an earlier build with what this pvegen version renders from the same description.
 
@@ -132,6 +133,9 @@ def _compare_scripts_with_fresh_build(
     """
     renderer = Renderer(snippets)
     scripts = [renderer.render_script(plan) for plan in plans]
+    # If git gets only the reviewed files, the complete scripts can be left from another build.
+    if commits_only_visible_files(files):
+        return _compare_reviewed_files(manifest, files, scripts, plans if snippets else None)
     checksums = manifest.digests
 
     old_texts, new_texts, differing = {}, {}, []
@@ -144,41 +148,53 @@ def _compare_scripts_with_fresh_build(
         if checksums.get(name) != hashlib.sha256(new_texts[name].encode()).hexdigest():
             differing.append(name)
 
-    # If git gets only the nodes' own parts ("visible files"), complete scripts can be left from another build.
-    if commits_only_visible_files(files) or (VERSION in files and not old_texts):
-        parts = _compare_visible_parts(files, scripts, differing)
+    if VERSION in files and not old_texts:
+        new_files = split_scripts_into_part_files(scripts)
+        parts = _compare_visible_parts(files, new_files | {VERSION: render_version_file(__version__, new_files)})
     else:
         parts = compare_script_parts(old_texts, new_texts)
     return CodeChanges(manifest.version, tuple(differing), parts)
 
 
-def _compare_visible_parts(
-    files: Mapping[str, bytes], scripts: Sequence[RenderedScript], differing: Sequence[str]
-) -> PartChanges:
-    """Finds why the `differing` scripts have changed, from their own parts and the checksum of the shared code.
-
-    This is for a repository with `commit_scripts = false`, which lacks the shared code itself. The checksum cannot show
-    which functions have changed, so the result assumes that those which modify a node are among them.
-    """
+def _compare_reviewed_files(
+    manifest: Manifest,
+    files: Mapping[str, bytes],
+    scripts: Sequence[RenderedScript],
+    custom_plans: Sequence[Script] | None,
+) -> CodeChanges:
+    """Compares the files that `commit_scripts = false` commits. `custom_plans` is None without custom snippets."""
     new_files = split_scripts_into_part_files(scripts)
-    old_shared = textfile.normalize_text_bytes(files.get(VERSION, b"")).decode(errors="replace")
-    new_shared = render_version_file(__version__, new_files).decode()
-    if old_shared == new_shared:
-        return PartChanges(
-            old_shared, new_shared, is_state_changing_code_changed=False, chapters=(), node_parts=tuple(differing)
-        )
+    customized = reviewed.list_customized_parts(new_files, custom_plans) if custom_plans else []
+    new_files[VERSION] = reviewed.render_version_file()
 
-    def has_new_own_part(script: str) -> bool:
-        part = f"{PARTS}/node-{script}"
-        return textfile.normalize_text_bytes(files.get(part, b"")) != new_files[part]
+    parts = _compare_visible_parts(files, new_files, list_shared_parts(manifest.customized), customized)
+    differing = parts.node_parts if parts.old == parts.new else tuple(f"{script.node}.sh" for script in scripts)
+    return CodeChanges(manifest.version, differing, parts)
 
-    return PartChanges(
-        old_shared,
-        new_shared,
-        is_state_changing_code_changed=True,
-        chapters=(),
-        node_parts=tuple(filter(has_new_own_part, differing)),
-    )
+
+def _compare_visible_parts(
+    old_files: Mapping[str, bytes],
+    new_files: Mapping[str, bytes],
+    old_customized: Iterable[str] = (),
+    new_customized: Iterable[str] = (),
+) -> PartChanges:
+    """Compares two builds by the nodes' own parts, parts/VERSION, and the shared parts with the site's text.
+
+    This is for a repository that lacks the other shared code. A checksum cannot show which functions have changed, so
+    the result assumes that those which modify a node are among them.
+    """
+
+    def read(files: Mapping[str, bytes], name: str) -> bytes:
+        return textfile.normalize_text_bytes(files.get(name, b""))
+
+    def hash_shared_code(files: Mapping[str, bytes], customized: Iterable[str]) -> str:
+        return hashlib.sha256(b"".join(read(files, name) for name in (VERSION, *customized))).hexdigest()
+
+    old, new = hash_shared_code(old_files, old_customized), hash_shared_code(new_files, new_customized)
+    prefix = f"{PARTS}/node-"
+    changed = [name for name in new_files if name.startswith(prefix) and read(old_files, name) != new_files[name]]
+    node_parts = tuple(sorted(name.removeprefix(prefix) for name in changed))
+    return PartChanges(old, new, is_state_changing_code_changed=old != new, chapters=(), node_parts=node_parts)
 
 
 def load_description_at_revision(path: str, revision: str, targets: Targets) -> LoadResult | None:

@@ -18,7 +18,7 @@ from pvegen.describe.load import LoadResult, load_description
 from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.document.source import Source
 from pvegen.messages.catalogue import make_user_error
-from pvegen.output.folder import read_built_file
+from pvegen.output.folder import find_manifest, read_built_file
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_folder_manifest
 from pvegen.support import textfile
 from pvegen.targets import Targets
@@ -43,13 +43,22 @@ class BuiltFolder(NamedTuple):
 
 def open_built_folder(place: Path) -> BuiltFolder:
     """Reads the manifest of a built folder. Raises UserError if it is missing or invalid."""
-    path = place / MANIFEST
+    path = find_manifest(place)
     try:
-        return BuiltFolder(place, parse_folder_manifest(textfile.read_text_file(str(path)), place.as_posix()))
+        manifest = parse_folder_manifest(textfile.read_text_file(str(path)), place.as_posix())
     except FileNotFoundError as error:
         raise make_user_error("review", "not_beside", path=path) from error
     except (OSError, ValueError) as error:
         raise make_user_error("review", "no_manifest", path=path, why=error) from error
+    if not manifest.has_checksums:
+        manifest = manifest._replace(digest=hash_recorded_description(manifest))
+    return BuiltFolder(place, manifest)
+
+
+def hash_recorded_description(manifest: Manifest) -> str:
+    """Returns today's checksum of the recorded description, or "". An earlier pvegen may have had other defaults."""
+    converted = convert_to_description(Source(MANIFEST, text=""), manifest.stated or {})
+    return "" if converted.diagnostics else hash_description(derive_cluster_settings(converted.description))
 
 
 def load_recorded_description(manifest: Manifest, targets: Targets) -> View | None:

@@ -14,11 +14,8 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from pvegen.comparison.built_folder import looks_like_description, open_built_folder
-from pvegen.describe.derivation.views import derive_cluster_settings
+from pvegen.comparison.built_folder import hash_recorded_description, looks_like_description, open_built_folder
 from pvegen.describe.load import load_unchecked_description
-from pvegen.describe.parsing.converter import convert_to_description
-from pvegen.document.source import Source
 from pvegen.messages.catalogue import format_message, make_user_error
 from pvegen.messages.errors import print_error
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description
@@ -68,7 +65,7 @@ def find_edited_description(folder: Path) -> str:
     if not manifest.digest or find_built_description(manifest, folder):
         return ""
     checksums = dict(_hash_descriptions(manifest, folder))
-    if not checksums or _hash_recorded(manifest) in checksums.values():
+    if not checksums or hash_recorded_description(manifest) in filter(None, checksums.values()):
         return ""
     return ", ".join(path.as_posix() for path in checksums)
 
@@ -76,7 +73,7 @@ def find_edited_description(folder: Path) -> str:
 def find_built_description(manifest: Manifest, folder: Path) -> Path | None:
     """Returns the description that matches a build, if there is one. `folder` is in the same project."""
     for path, checksum in _hash_descriptions(manifest, folder):
-        if checksum == manifest.digest:
+        if checksum and checksum == manifest.digest:
             return path
     return None
 
@@ -128,9 +125,3 @@ def _hash_file(path: Path, manifest: Manifest) -> str | None:
     if view.description.cluster.name != manifest.cluster:
         return None
     return hash_description(view, ignore_line_order=manifest.version.startswith(_VERSIONS_WITH_SORTED_LINES))
-
-
-def _hash_recorded(manifest: Manifest) -> str | None:
-    """Returns today's checksum of the recorded description. An earlier pvegen may have had other defaults."""
-    converted = convert_to_description(Source(MANIFEST, text=""), manifest.stated or {})
-    return None if converted.diagnostics else hash_description(derive_cluster_settings(converted.description))

@@ -37,8 +37,9 @@ KINDS = {
 }
 """The kinds by the first part of a secret's name. Any other secret is the password of a cluster-wide object."""
 
-# The line of a built script that lists its secrets: secret_names='user/anna@pve storage/pbs'
-_NAMES = re.compile(rb"^secret_names=(?P<names>.*)$", re.MULTILINE)
+# The lines of a built script that list its secrets, such as secret_names='user/anna@pve storage/pbs'. Each further
+# line appends to the variable.
+_NAMES = re.compile(rb"^secret_names=.*(?:\nsecret_names=\$secret_names.*)*", re.MULTILINE)
 # The comment with which a script's TAP output names a missing secret.
 _REQUEST_MARKER = re.compile(r"^    # request: (.+)$", re.MULTILINE)
 _SHELL_WORD = r"(?:'[^']*'|\\.|[^\s'\\])+"
@@ -53,11 +54,10 @@ def get_secret_kind(name: str) -> SecretKind:
 
 def list_secret_names(script: bytes) -> list[str]:
     """Return the names that a built script's `secret` command accepts."""
-    assignment = _NAMES.search(script)
-    if not assignment:
-        return []
-    unquoted_value = shlex.split(assignment["names"].decode())[0]
-    return unquoted_value.split()
+    lines = _NAMES.search(script)
+    assignments = shlex.split(lines[0].decode()) if lines else []
+    values = [text.removeprefix("secret_names=").removeprefix("$secret_names") for text in assignments]
+    return "".join(values).split()
 
 
 def list_requested_secrets(output: str) -> list[str]:

@@ -14,6 +14,7 @@ from pvegen.messages.diagnostic import VerbatimText
 from pvegen.messages.errors import EXIT_CHANGES
 from pvegen.output import ownership, parts, staleness
 from pvegen.output.folder import Folder
+from pvegen.output.manifest import MANIFEST
 from pvegen.output.previous import read_previous_build
 from pvegen.output.staleness import Difference
 
@@ -64,7 +65,8 @@ def check_folders(place: Path, folders: list[Folder], options: CheckOptions, str
     if advice or (other_clusters and rejects_others):
         return EXIT_CHANGES
 
-    needs_build = any(stale.path.name != parts.GITIGNORE for stale in stale_files)
+    # Nobody copies these two files, and a stale one is never used.
+    needs_build = any(stale.path.name not in (parts.GITIGNORE, MANIFEST) for stale in stale_files)
     print(_format("current_in_git" if needs_build else "current", path=place), file=stream)
     return 0
 

@@ -9,17 +9,18 @@ Each node script is also stored as several files in parts/ (see parts.py). A bui
 - Repeating: files whose content is also in other files, such as the assembled pve1.sh.
 
 The last two groups are collapsed: .gitattributes marks them as generated, so that the forges fold their diffs.
-With `commit_scripts = false` in the description, they are not committed at all. The files that only record checksums
-or restate the description are then collapsed, each by its name, so that a file from `git add -f` stays visible.
+With `commit_scripts = false` in the description, they are not committed at all (see reviewed.py). Only the manifest is
+then collapsed, so that a file from `git add -f` stays visible.
 """
 
 from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 
-from pvegen.compat.output.gitattributes import list_earlier_rule_sets, upgrade_first_rule
+from pvegen.compat.output.gitattributes import list_earlier_rule_sets, render_record_rules, upgrade_first_rule
+from pvegen.output.manifest import MANIFEST
 from pvegen.output.parts import GIT_FILE_HEADER, GITATTRIBUTES, PARTS
 from pvegen.support.textfile import normalize_text_bytes
 
@@ -31,24 +32,18 @@ _COLLAPSE, _SHOW = "linguist-generated gitlab-generated", "-linguist-generated -
 # Any number of lines such as "/update.sh -linguist-generated -gitlab-generated".
 _SHOW_RULES = re.compile(rf"(?:/[\w./-]+ {_SHOW}\n)*".encode())
 
-_RECORDS = ("RUNBOOK.md", "SHA256SUMS", "manifest.toml")
-
 # Gitea and Forgejo label everything in a folder named dist as vendored, which means third-party code.
 SHOW_EVERYTHING = GIT_FILE_HEADER + f"* -text diff -linguist-vendored {_SHOW}\n".encode()
 """The start of each .gitattributes file. Up to version 0.13.0, that for `commit_scripts = false` had no more rules."""
+ATTRIBUTES_WITHOUT_SCRIPTS = SHOW_EVERYTHING + f"/{MANIFEST} {_COLLAPSE}\n".encode()
+"""The .gitattributes file for `commit_scripts = false`."""
 
 
 def commits_only_visible_files(files: Mapping[str, bytes]) -> bool:
     """Returns whether the files of a cluster's folder were built for `commit_scripts = false`."""
     content = upgrade_first_rule(normalize_text_bytes(files.get(GITATTRIBUTES, b"")), GIT_FILE_HEADER)
-    return content == SHOW_EVERYTHING or content.startswith(render_gitattributes_without_scripts(nodes=()))
-
-
-def list_hidden_files(files: Collection[str], nodes: Iterable[str], customized: Collection[str]) -> list[str]:
-    """Returns the built files that a reviewer does not read. `customized` are the files with the site's text."""
-    lists = [name for name in files if name.endswith(".list")]
-    hidden = {*list_repeating_files(nodes), *HELPER_SCRIPTS, *lists, *list_shared_parts(files)}
-    return [name for name in files if name in hidden and name not in customized]
+    starts = (ATTRIBUTES_WITHOUT_SCRIPTS, SHOW_EVERYTHING + render_record_rules(nodes=()))
+    return content == SHOW_EVERYTHING or content.startswith(starts)
 
 
 def list_repeating_files(nodes: Iterable[str]) -> list[str]:
@@ -77,17 +72,11 @@ def render_gitattributes(nodes: Iterable[str], customized: Iterable[str] = ()) -
     )
 
 
-def render_gitattributes_without_scripts(nodes: Iterable[str]) -> bytes:
-    """Returns the .gitattributes file for `commit_scripts = false`."""
-    titles = [f"{PARTS}/title-{node}.sh" for node in sorted(nodes)]
-    return SHOW_EVERYTHING + _render_rules([*_RECORDS, *titles], _COLLAPSE)
-
-
 def is_built_gitattributes(content: bytes, nodes: Iterable[str]) -> bool:
     """Returns whether a build for these nodes can have written a .gitattributes file."""
     nodes = list(nodes)
     content = upgrade_first_rule(content, GIT_FILE_HEADER)
-    if content in (SHOW_EVERYTHING, render_gitattributes_without_scripts(nodes)):
+    if content in (ATTRIBUTES_WITHOUT_SCRIPTS, SHOW_EVERYTHING, SHOW_EVERYTHING + render_record_rules(nodes)):
         return True
     # Up to version 0.6.0, nothing else was collapsed.
     if content == _render_rules_for_repeating_files(nodes):

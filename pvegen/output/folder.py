@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pvegen.output import parts
+from pvegen.output.manifest import select_manifest
 from pvegen.support.file_managers import is_file_manager_file
 from pvegen.support.textfile import MAX_SIZE
 
@@ -38,6 +39,11 @@ def list_folder_entries(place: Path) -> dict[str, Path]:
 def read_built_file(path: Path) -> bytes:
     """Reads a file in an output folder. One that is too large for a build counts as empty, so that it matches none."""
     return b"" if path.stat().st_size > MAX_SIZE else path.read_bytes()
+
+
+def find_manifest(place: Path) -> Path:
+    """Returns the manifest of a cluster's output folder: the complete one if it is current (see manifest.py)."""
+    return place / select_manifest(lambda name: read_built_file(place / name))
 
 
 def read_built_files(place: Path) -> dict[str, bytes]:

@@ -12,7 +12,7 @@ import hashlib
 from collections.abc import Mapping
 
 from pvegen.output import collapsed, parts
-from pvegen.output.manifest import MANIFEST, SUMS, parse_manifest
+from pvegen.output.manifest import COMPLETE_MANIFEST, MANIFEST, SUMS, parse_manifest, select_manifest
 
 
 def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
@@ -21,7 +21,7 @@ def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
     A missing file is not listed, because a build can keep the scripts out of git.
     """
     try:
-        manifest = parse_manifest(files.get(MANIFEST, b"").decode())
+        manifest = parse_manifest(files.get(select_manifest(files.__getitem__), b"").decode())
     except ValueError:
         return [MANIFEST]
     digests = manifest.digests
@@ -46,8 +46,8 @@ def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
             return content == collapsed.render_version_file(manifest.version, files)
         if name == parts.GITATTRIBUTES:
             return collapsed.is_built_gitattributes(content, nodes.values())
-        return name in (MANIFEST, SUMS, parts.GITIGNORE) or parts.is_script_part_file(name)
+        return name in (MANIFEST, COMPLETE_MANIFEST, SUMS, parts.GITIGNORE) or parts.is_script_part_file(name)
 
-    # Without the shared parts, their checksum cannot be computed.
-    exempt = (collapsed.VERSION,) if collapsed.commits_only_visible_files(files) else ()
+    # A pull request shows these files, and git has no checksum of them.
+    exempt = (collapsed.VERSION, *manifest.customized) if collapsed.commits_only_visible_files(files) else ()
     return [name for name, content in files.items() if name not in exempt and not is_consistent(name, content)]

@@ -1,26 +1,33 @@
 """Reads and writes manifest.toml, which records a build's files, its description and the order of its scripts.
 
 No other module parses the manifest. Every manifest of format 1 stays readable.
+
+With `commit_scripts = false`, manifest.toml has no checksums, because every change would rewrite them. The complete
+manifest is then parts/manifest.toml. Git does not get it, so it can be left from another branch. It therefore lists the
+checksums of the committed files, and counts only while those match.
 """
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import re
 import shlex
 import tomllib
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pvegen import __version__
 from pvegen.describe.model.source_file import SourceFile
 from pvegen.messages.catalogue import make_user_error
+from pvegen.output.parts import PARTS
 from pvegen.support.conflicts import list_conflict_sides
 
 if TYPE_CHECKING:
     from pvegen.describe.derivation.views import View
 
 MANIFEST = "manifest.toml"
+COMPLETE_MANIFEST = f"{PARTS}/{MANIFEST}"
 SUMS = "SHA256SUMS"
 RUNBOOKS = (
     "RUNBOOK.md",
@@ -36,6 +43,7 @@ NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}")
 """Valid names of files, nodes and clusters."""
 
 _FORMAT = 1
+_BUILT_PATH = re.compile(rf"(?:{PARTS}/)?{NAME.pattern}")
 
 
 class Script(NamedTuple):
@@ -60,6 +68,12 @@ class Manifest(NamedTuple):
     - `runbook`: the checksums of the files other than node scripts.
     - `stated`: the description's TOML tables, or None in old manifests.
     - `snippets`: the custom snippets that the build has used. Manifests before 0.5.0 list none.
+
+    The last three exist only with `commit_scripts = false`:
+
+    - `customized`: the shared parts and helper scripts that git gets, because they have text of the custom snippets.
+    - `targets`: the checksum of the site's own target files.
+    - `committed`: in the complete manifest, the checksums of the files that git gets.
     """
 
     cluster: str
@@ -72,6 +86,19 @@ class Manifest(NamedTuple):
     runbook: dict[str, str]
     stated: dict[str, Any] | None
     snippets: tuple[str, ...] = ()
+    customized: tuple[str, ...] = ()
+    targets: str = ""
+    committed: Mapping[str, str] = {}
+
+    @property
+    def has_checksums(self) -> bool:
+        """Whether it has the checksums of the built files. They are all "" otherwise."""
+        return all(self.digests.values())
+
+    def belongs_to(self, read: Callable[[str], bytes]) -> bool:
+        """Returns whether this complete manifest was built with the committed files that `read` returns by name."""
+        checksums = {name: hashlib.sha256(read(name)).hexdigest() for name in self.committed}
+        return bool(checksums) and checksums == self.committed
 
     @property
     def has_signers(self) -> bool:
@@ -85,12 +112,27 @@ class Manifest(NamedTuple):
 
 
 def render_manifest(
-    view: View, digests: Mapping[str, str], runbook: Sequence[str], snippets: Sequence[str] = ()
+    view: View,
+    digests: Mapping[str, str] | None,
+    runbook: Sequence[str],
+    snippets: Sequence[str] = (),
+    **optional: Collection[str],
 ) -> str:
-    """Returns the text of manifest.toml. `digests` maps every built file, also the runbook's, to its checksum."""
+    """Returns the text of manifest.toml.
+
+    `digests` maps every built file, also the runbook's, to its checksum. Without it, the text has no checksums.
+    `optional` has further fields of `Manifest`, of which the empty ones are left out.
+    """
     import tomli_w
 
     from pvegen.describe.derivation.views import sort_nodes_in_run_order
+
+    def format_checksum(name: str) -> dict[str, str]:
+        return {"sha256": digests[name]} if digests else {}
+
+    def format_script(node: str, member: str | None) -> dict[str, str]:
+        name = f"{node}.sh"
+        return {"file": name, "node": node, **format_checksum(name), **({"joins": member} if member else {})}
 
     cluster = view.description.cluster
     return tomli_w.dumps(
@@ -101,20 +143,14 @@ def render_manifest(
             "target": cluster.target,
             "join": cluster.join,
             "trust": view.description.ssh.trust,
-            **({"snippets": list(snippets)} if snippets else {}),
-            "description": {"sha256": hash_description(view)},
+            **{key: value for key, value in {"snippets": list(snippets), **optional}.items() if value},
+            **({"description": {"sha256": hash_description(view)}} if digests else {}),
             "order": [f"{node.name}.sh" for node in sort_nodes_in_run_order(view.nodes)],
-            "script": [_build_script_entry(node.name, node.member, digests) for node in view.nodes],
-            "runbook": [{"file": name, "sha256": digests[name]} for name in runbook],
+            "script": [format_script(node.name, node.member) for node in view.nodes],
+            "runbook": [{"file": name, **format_checksum(name)} for name in runbook],
             "stated": convert_to_plain_data(view.description),
         }
     )
-
-
-def _build_script_entry(node: str, member: str | None, digests: Mapping[str, str]) -> dict[str, str]:
-    """Returns the manifest's [[script]] table for a node."""
-    name = f"{node}.sh"
-    return {"file": name, "node": node, "sha256": digests[name], **({"joins": member} if member else {})}
 
 
 def hash_description(view: View, *, ignore_line_order: bool = False) -> str:
@@ -170,7 +206,7 @@ def parse_manifest(text: str) -> Manifest:
             raise ValueError(f"format {data['format']}, expected {_FORMAT}")
 
         scripts = [_parse_script_entry(entry) for entry in data["script"]]
-        runbook = {_validate_name(entry["file"]): str(entry["sha256"]) for entry in data.get("runbook", [])}
+        runbook = {_validate_name(entry["file"]): str(entry.get("sha256", "")) for entry in data.get("runbook", [])}
         order = [_validate_name(file) for file in data["order"]]
 
         files = {script.file for script in scripts}
@@ -191,6 +227,9 @@ def parse_manifest(text: str) -> Manifest:
             runbook=runbook,
             stated=stated if isinstance(stated, dict) else None,
             snippets=tuple(map(str, data.get("snippets", []))),
+            customized=tuple(_validate_name(file, _BUILT_PATH) for file in data.get("customized", [])),
+            targets=str(data.get("targets", "")),
+            committed={_validate_name(file, _BUILT_PATH): value for file, value in data.get("committed", {}).items()},
         )
     except KeyError as error:
         raise ValueError(f"it lacks {error.args[0]}") from error
@@ -205,14 +244,25 @@ def parse_folder_manifest(text: str, folder: str) -> Manifest:
     return parse_manifest(text)
 
 
+def select_manifest(read: Callable[[str], bytes]) -> str:
+    """Returns the name of a folder's complete manifest if that is current, and otherwise that of the committed one.
+
+    `read` returns a file of the folder by its name, and raises KeyError or OSError if it is missing.
+    """
+    with contextlib.suppress(KeyError, OSError, ValueError):
+        if parse_manifest(read(COMPLETE_MANIFEST).decode()).belongs_to(read):
+            return COMPLETE_MANIFEST
+    return MANIFEST
+
+
 def _parse_script_entry(entry: dict[str, Any]) -> Script:
     file, node = _validate_name(entry["file"]), _validate_name(entry["node"])
-    return Script(file, node, str(entry["sha256"]), str(entry.get("joins", "")))
+    return Script(file, node, str(entry.get("sha256", "")), str(entry.get("joins", "")))
 
 
-def _validate_name(value: object) -> str:
+def _validate_name(value: object, pattern: re.Pattern[str] = NAME) -> str:
     """Returns a valid file, node or cluster name unchanged. Raises ValueError for any other value."""
-    if not isinstance(value, str) or not NAME.fullmatch(value):
+    if not isinstance(value, str) or not pattern.fullmatch(value):
         raise ValueError(f"{value!r} is not a valid name")
     return value
 

@@ -17,7 +17,7 @@ from pathlib import Path
 
 from pvegen.output import collapsed, integrity, lock, parts, uncommitted
 from pvegen.output.folder import Folder, list_folder_entries, read_built_file
-from pvegen.output.manifest import MANIFEST, list_built_files
+from pvegen.output.manifest import COMPLETE_MANIFEST, MANIFEST, list_built_files
 from pvegen.output.previous import read_manifest_texts
 from pvegen.support.file_managers import is_file_manager_file
 
@@ -113,7 +113,7 @@ def find_edited_files(place: Path) -> list[Path]:
 def _find_unexpected_files_in_cluster_folder(place: Path, folder: Folder) -> list[str]:
     """Returns the paths in a cluster's folder that belong neither to the previous build nor to this one."""
     paths = list_folder_entries(place)
-    expected = {*folder.files, parts.GITATTRIBUTES, collapsed.VERSION}
+    expected = {*folder.files, parts.GITATTRIBUTES, collapsed.VERSION, COMPLETE_MANIFEST}
     if paths.keys() - expected:
         expected |= _list_files_in_previous_manifest(place) | uncommitted.list_local_files(place)
         expected |= _filter_built_parts(place, set(filter(parts.is_script_part_file, paths)), expected)
@@ -130,7 +130,7 @@ def _filter_built_parts(place: Path, part_files: set[str], built_files: set[str]
     for script in built_files:
         node = script.removesuffix(".sh")
         # A copy of the committed files may have these two without the list.
-        accounted_for |= {f"{parts.PARTS}/title-{node}.sh", f"{parts.PARTS}/node-{node}.sh"}
+        accounted_for |= {f"{parts.PARTS}/title-{node}.sh", parts.get_own_part_name(node)}
         part_list = f"{parts.PARTS}/{node}.list"
         if part_list in part_files and (place / part_list).is_file():
             names = read_built_file(place / part_list).decode(errors="replace").split()

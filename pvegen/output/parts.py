@@ -3,9 +3,10 @@
 A node script is the concatenation of the files that `parts/<node>.list` names. Reviewers read its own parts.
 None of these files is listed in the manifest or in SHA256SUMS, and no node needs them.
 
-In order, these are title-pve1.sh, runtime-start.sh (the help and the self-check), node-pve1.sh (the node's variables
-and steps), runtime-index.sh, a chapter-NAME.sh for each optional shell module, and the runtime-*.sh files of the common
-shell library. Only the title and the node file are the node's own parts.
+In order, these are title-pve1.sh, runtime-start.sh (the help and the self-check), title-pve1.summary.sh, node-pve1.sh
+(the node's variables and steps), runtime-index.sh, a chapter-NAME.sh for each optional shell module, and the
+runtime-*.sh files of the common shell library. The two titles have the lines that almost every change rewrites, so that
+independent changes of the node file merge. All other parts are shared.
 """
 
 from __future__ import annotations
@@ -47,9 +48,10 @@ def _split_script_into_sections(script: RenderedScript) -> Iterator[tuple[str, s
     from pvegen.shell.layout import is_changing
     from pvegen.shell.runtime import END
 
-    title, start, own_part = script.split_head()
+    title, start, summary, own_part = script.split_head()
     yield f"title-{script.node}", title
     yield "runtime-start", start
+    yield f"title-{script.node}.summary", summary
     yield f"node-{script.node}", own_part
     yield "runtime-index", format_index(script.chapters)
     yield from ((f"chapter-{chapter.name}", chapter.text) for chapter in script.chapters)
@@ -81,6 +83,11 @@ def assemble_script(files: Mapping[str, bytes], node: str) -> bytes | None:
         return b"".join(files[f"{PARTS}/{name}"] for name in names)
     except KeyError:
         return None
+
+
+def get_own_part_name(node: str) -> str:
+    """Returns the path of the part that has a node's variables and steps."""
+    return f"{PARTS}/node-{node}.sh"
 
 
 def is_script_part_file(path: str) -> bool:

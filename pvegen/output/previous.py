@@ -1,7 +1,7 @@
 """Reads what the previous build has recorded in a cluster's folder, even during a merge conflict.
 
-Two branches that were both built always conflict in manifest.toml. A new build resolves that, and must then respect
-what either branch has recorded: its files, its custom snippets and its pvegen version.
+Two branches that were both built can conflict in manifest.toml and in the nodes' own parts. A new build resolves that,
+and must then respect what either branch has recorded: its files, its custom snippets and its pvegen version.
 """
 
 from __future__ import annotations
@@ -12,7 +12,10 @@ from typing import NamedTuple
 
 from pvegen import __version__
 from pvegen.messages import catalogue
+from pvegen.output.folder import read_built_file
 from pvegen.output.manifest import MANIFEST, Manifest, parse_manifest
+from pvegen.output.parts import get_own_part_name
+from pvegen.output.uncommitted import is_unmerged
 from pvegen.support import textfile
 from pvegen.support.conflicts import list_conflict_sides
 from pvegen.support.versions import parse_version
@@ -56,7 +59,15 @@ def read_previous_build(place: Path) -> PreviousBuild:
     for text in texts:
         with contextlib.suppress(ValueError):
             manifests.append(parse_manifest(text))
-    return PreviousBuild(place, manifests, has_conflict=len(texts) > 1)
+    return PreviousBuild(place, manifests, has_conflict=len(texts) > 1 or _has_conflict_in_own_parts(place))
+
+
+def _has_conflict_in_own_parts(place: Path) -> bool:
+    """Git must confirm the markers, because a part can also have them in the user's own text."""
+    with contextlib.suppress(OSError):
+        marked = [path for path in place.glob(get_own_part_name("*")) if b"\n<<<<<<<" in read_built_file(path)]
+        return any(map(is_unmerged, marked))
+    return False
 
 
 def read_manifest_texts(place: Path) -> list[str]:

@@ -65,6 +65,11 @@ def is_ignored(path: Path) -> bool:
     return _ask_git(path.parent, "check-ignore", "--", path.name) is not None
 
 
+def is_unmerged(path: Path) -> bool:
+    """Returns whether git has a merge conflict in a file."""
+    return bool(_ask_git(path.parent, "ls-files", "--unmerged", "--", path.name))
+
+
 def _ask_git(folder: Path, *arguments: str) -> bytes | None:
     """Returns the output of a git command, or None if it fails."""
     # These load slowly, and a build that commits its scripts does not need them.

@@ -30,6 +30,8 @@ _SCRIPT_FOLDERS = ("all_nodes", "update", "install", "recovery")
 _NAMED_KINDS: tuple[Kind, ...] = ("step", "fragment", "runtime", "host", "program")
 _PACKAGE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 _RELEASED_NAMES = "released-names.toml"
+# Documentation and an editor's backups have other endings.
+_SOURCE_SUFFIXES = (".awk", ".conf", ".css", ".j2", ".py", ".sh", ".toml")
 
 
 @cache
@@ -59,6 +61,19 @@ def compute_fingerprint() -> bytes:
             status = entry.stat()
             lines.append(f"{path} {status.st_size} {status.st_mtime_ns} {status.st_ctime_ns}")
     return hashlib.sha256("\n".join(lines).encode()).digest()
+
+
+@cache
+def hash_own_files() -> str:
+    """Returns the SHA-256 of the files that determine what pvegen builds. It is the same in every installation."""
+    checksum = hashlib.sha256()
+    for folder in (find_snippets_folder(), _PACKAGE):
+        for path, entry in _scan_files(folder).items():
+            if path.endswith(_SOURCE_SUFFIXES):
+                with open(entry, "rb") as file:
+                    content = file.read().replace(b"\r\n", b"\n")  # git converts the line endings on Windows
+                checksum.update(b"%s %d\n%s" % (path.encode(), len(content), content))
+    return checksum.hexdigest()
 
 
 @cache

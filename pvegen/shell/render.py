@@ -6,7 +6,7 @@ The shared code is the runtime, which every script has, and the chapters that th
 A script has this layout:
 
 1. The head, from the main template script.sh: the checksum in line 2, a title, the help, a self-check that ends with
-   `set -u`, and the node's own part, which has its variables and one function step_NAME for each step.
+   `set -u`, a summary of the steps, and the node's own part: its variables, and a function step_NAME for each step.
 2. The index of the shared parts, and the chapters, which are optional modules.
 3. The runtime. There is one for each network manager.
 
@@ -157,7 +157,9 @@ class Renderer:
                     add_comments_to_first_function_calls(rendered["text"], find_summary, explained)
                 )
 
+        cluster_build = script.steps[0].values.get("cluster_build")
         values |= {
+            "cluster_checksum": quote.Data(cluster_build[0] if cluster_build else ""),
             "version": quote.Data(__version__),
             "steps": rendered_steps,
             "step_names": " ".join(step.name for step in script.steps),

@@ -13,6 +13,7 @@ from pvegen.shell.runtime import END, Runtime
 
 # The help lists its commands indented. It is followed by the self-check.
 _FIRST_HELP_LINE, _SELF_CHECK_END = "\n#   ", "\nset -u\n\n"
+_EMPTY_LINE = "\n\n"
 
 
 class RenderedStep(TypedDict):
@@ -40,7 +41,7 @@ class RenderedStep(TypedDict):
 class RenderedScript(NamedTuple):
     """A rendered node script.
 
-    - `head`: everything above the shared code: the title, the help, the self-check and the node's own part.
+    - `head`: everything above the shared code: the title, the help, the self-check, a summary and the node's own part.
     - `own`: the same code without its quoted data.
     - `chapters`: the optional shell modules that follow it and the index.
     - `runtime`: the shell library that all scripts share.
@@ -61,11 +62,12 @@ class RenderedScript(NamedTuple):
         """The complete text of the script."""
         return "".join([self.head, *list_shared_texts(self.chapters, self.runtime)])
 
-    def split_head(self) -> tuple[str, str, str]:
-        """Splits `head` into the title with the checksum, the help with the self-check, and the node's own part."""
+    def split_head(self) -> tuple[str, str, str, str]:
+        """Splits `head` into the title, the help with the self-check, the summary, and the node's own part."""
         start = self.head.index(_FIRST_HELP_LINE) + 1
-        end = self.head.index(_SELF_CHECK_END) + len(_SELF_CHECK_END)
-        return self.head[:start], self.head[start:end], self.head[end:]
+        summary = self.head.index(_SELF_CHECK_END) + len(_SELF_CHECK_END)
+        own = self.head.index(_EMPTY_LINE, summary) + len(_EMPTY_LINE)
+        return self.head[:start], self.head[start:summary], self.head[summary:own], self.head[own:]
 
     def find_snippet_for_line(self, line: int) -> str:
         """Returns the name of the snippet that produced a line of the script."""

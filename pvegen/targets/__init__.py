@@ -6,6 +6,7 @@ system's paths, service names and features.
 
 from __future__ import annotations
 
+import hashlib
 import os
 import tomllib
 from functools import cache
@@ -65,11 +66,13 @@ class Targets:
         """
         self._paths = _find_os_definition_files(_FOLDER)
         self._loaded: dict[str, Target] = {}
+        self._site_paths: dict[str, str] = {}
         if site is not None:
             from pvegen.targets.validation import validate_os_definition_folder
 
             validate_os_definition_folder(os.fspath(site))
-            self._paths |= _find_os_definition_files(os.fspath(site))
+            self._site_paths = _find_os_definition_files(os.fspath(site))
+        self._paths |= self._site_paths
         self._names = sorted(self._paths, key=_get_release_sort_key)
 
     def list_names(self) -> list[str]:
@@ -85,6 +88,11 @@ class Targets:
                 data.setdefault(section, {}).setdefault(key, default)
             self._loaded[name] = Target(name, data["title"], data)
         return self._loaded[name]
+
+    def hash_site_files(self) -> str:
+        """Return the SHA-256 of the user's own definitions, or "" without any."""
+        texts = [f"{name}\0{self.read_text(name)}\0" for name in sorted(self._site_paths)]
+        return hashlib.sha256("".join(texts).encode()).hexdigest() if texts else ""
 
     def read_text(self, name: str) -> str:
         """Return the text of the file that defines a supported OS. Raises KeyError if the name is unknown."""

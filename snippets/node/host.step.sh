@@ -15,7 +15,7 @@ step_host() {
 {% endif %}
 {% if cluster_build %}
     # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
-    need_cluster_build {{ cluster_build }}
+    need_cluster_build "$cluster_build" {{ cluster_build[1] }}
 {% endif %}
 {% if lists_objects %}
     # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and

@@ -21,12 +21,7 @@ unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
 root_by_key='without-password' # this sshd's spelling of "keys only"
 
-# On a cluster member, rollback undoes only the files, and the units, of these steps.
-member_undoes_files='time mirror rrdcached'
-member_undoes_units='time'
-
 # The steps, in order.
-step_names='host time bridge mirror names ssh root-login rrdcached stub services trust join manager health'
 each_step() {
     if step host 'host and system requirements'; then step_host; fi
     if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
@@ -55,7 +50,7 @@ step_host() {
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
     # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
-    need_cluster_build 22fbe49e73541699 pve1
+    need_cluster_build "$cluster_build" pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

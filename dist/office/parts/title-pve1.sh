@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f94f0c70d768ea254240c8534bab3740a6462f7dcbb9fc7cf9753a9f57b5131a'
+digest='f03c5136518208a52f412ea376bd5db92e1d5956e789cfcbcd6132fced0af310'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b3401d93434b04138d9fd0e6293b101b1ef8c79c3773c548d84ea4e3021b6122'
+digest='573dff64b474dee0569721ff3f26f5ce0f31fbce1e8ed790418e46f0265d31d0'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -89,7 +89,7 @@ class Cluster(Table):
     commit_scripts: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the complete scripts and their shared code are committed to git. With false, git gets only the files "
-        "that a reviewer reads, and the checksums of the others. `pvegen build` writes all of them in either case.",
+        "that a reviewer reads, so that independent changes merge. `pvegen build` writes all of them in either case.",
         applied_to="no script; `.gitignore` and `.gitattributes` in `dist/<cluster>/`",
         example="false",
         default=None,

@@ -44,6 +44,7 @@ class Build(NamedTuple):
     - `joins`: the cluster member through which each node joins.
     - `edited_description`: the description's file, if it is known to have changed since the build.
     - `has_signers`: whether the nodes get the command pvegen-bundle.
+    - `version`: the pvegen version that has made the build.
     """
 
     cluster: str
@@ -52,6 +53,7 @@ class Build(NamedTuple):
     joins: dict[str, str]
     edited_description: str = ""
     has_signers: bool = False
+    version: str = ""
 
 
 class Remark(NamedTuple):
@@ -219,6 +221,10 @@ def _check_script_versions(
     remarks = [_make_script_version_warning(f"ran_{build.age}", node, build) for node, build in past_builds.items()]
     if not_in_git := [node for node in with_other_script if node not in past_builds]:
         remarks.append(_make_report_message("another", nodes=", ".join(not_in_git)))
+    # The commits of another pvegen version cannot be built again to find such a script.
+    of_other_pvegen = {node: latest[node] for node in not_in_git if latest[node].pvegen != built.version}
+    if built.version and of_other_pvegen:
+        remarks.append(_make_node_mismatch_warning("other_pvegen", _group_nodes_by(of_other_pvegen, "pvegen")))
     return remarks
 
 

@@ -15,6 +15,9 @@ from typing import NamedTuple
 # The shell function is_text has the same rule.
 _BINARY = re.compile(rb"[\x00-\x08\x0e-\x1a\x1c-\x1f]")
 _UNUSUAL = re.compile(r"[^\t\n -~]")
+# Gitea hides a file whose diff has a line of more than 5,000 bytes. A character or an escape has at most four.
+_LONGEST_LINE = 1000
+_LINE_PIECE = re.compile(rf"(?:\\x..|.){{1,{_LONGEST_LINE}}}")
 
 
 class EncodedContent(NamedTuple):
@@ -37,12 +40,15 @@ def encode_content(data: bytes) -> EncodedContent:
     text = data.decode(errors="surrogateescape")
     lacks_final_newline = bool(text) and not text.endswith("\n")
     is_printable = _UNUSUAL.sub(_escape_unprintable, text) == text
-    if is_printable and not lacks_final_newline:
+    has_long_line = any(len(line) > _LONGEST_LINE for line in text.split("\n"))
+    if is_printable and not lacks_final_newline and not has_long_line:
         return EncodedContent("text", _add_margin(text))
 
     # A backslash is escaped only where it would be read as an escape.
     escaped = re.sub(r"\\(?=x|$)", r"\\x5c", text, flags=re.MULTILINE)
     escaped = _UNUSUAL.sub(_escape_unprintable, escaped)
+    if has_long_line:
+        escaped = "\n".join("\\\n".join(_LINE_PIECE.findall(line)) for line in escaped.split("\n"))
     if lacks_final_newline:
         escaped += "\\\n"
     return EncodedContent("escaped_text", _add_margin(escaped))

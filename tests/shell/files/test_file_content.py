@@ -15,6 +15,7 @@ CONTENTS = {
     "escaped_text": [
         b"a\r\nb\r\n", b"no newline", b"\\", b"\\x41\\\\x\\\r\\\n\\", b"Latin-1 \xe9\n", b"\x1b[1m\x7f\n",
         "\ufeff\u202e\u2028\ue000\ue003001122334455\U0001fae0\n".encode(),
+        *(b"a" * length + "\\\r\\x41ö".encode() * 999 + b"\n" for length in range(990, 1001)), b"\\" * 3000,
     ],
     "binary": [b"\0", bytes(range(256)) * 3],
 }  # fmt: skip
@@ -34,3 +35,9 @@ def test_content_is_reproduced_exactly(kind: str) -> None:
 
 def test_only_unusual_characters_are_escaped() -> None:
     assert encode_content("größer \\d\r\nlast".encode()).text == "| größer \\d\\x0d\n| last\\\n"
+
+
+@pytest.mark.parametrize("character", ["a", "\r", "\U0001d11e", "\U0001fae0"])
+def test_no_line_is_too_long_for_gitea(character: str) -> None:
+    lines = encode_content(f"{character * 20_000}\n".encode()).text.encode().split(b"\n")
+    assert max(map(len, lines)) < 5000

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import shutil
+import subprocess
 import tarfile
 from collections import Counter
 from pathlib import Path
@@ -14,6 +15,7 @@ from helpers.repository_support import Repository, read_documented_command
 
 from pvegen import __version__
 from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE
+from pvegen.node_output.secret_kinds import list_secret_names
 from pvegen.output import ownership
 from pvegen.output.parts import assemble_script, is_script_part_file, split_scripts_into_part_files
 
@@ -41,10 +43,21 @@ def test_scripts_are_their_parts_and_no_part_is_repeated(example: Path) -> None:
 def test_the_help_and_the_self_check_are_a_shared_part() -> None:
     scripts = workstation.render_scripts(workstation.load_view(workstation.ROOT / "examples/office.toml"))
     files = {name: content.decode() for name, content in split_scripts_into_part_files(scripts).items()}
-    title, start, own_part = (files[f"parts/{name}"] for name in files["parts/pve1.list"].split()[:3])
+    title, start, summary, own_part = (files[f"parts/{name}"] for name in files["parts/pve1.list"].split()[:4])
+    assert all(f"\n{name}=" in summary and f"\n{name}=" not in own_part for name in ("step_names", "cluster_build"))
     assert title.startswith("#!/bin/sh\ndigest='") and "Sets up node pve1" in title
     assert "--overwrite" in start and "sha256sum" in start and "pve1" not in start
     assert "\nstep_host() {" in own_part and "--overwrite" not in own_part and "sha256sum" not in own_part
+
+
+def test_many_secrets_are_listed_on_short_lines(tmp_path: Path) -> None:
+    users = [f"o'brien{number}@pve" for number in range(300)]
+    text = DESCRIPTION + "".join(f'[[user]]\nname = "{user}"\n' for user in users)
+    script = workstation.render_scripts(workstation.load_view_from_text(text, tmp_path))[0]
+    summary = script.split_head()[2]
+    assigned = subprocess.check_output(["sh", "-uc", f'{summary}echo "$secret_names"'], text=True).split()
+    assert list_secret_names(script.text.encode()) == assigned == [f"user/{user}" for user in users]
+    assert max(map(len, script.head.splitlines())) < 5000
 
 
 def test_different_runtimes_share_their_common_files(tmp_path: Path) -> None:
@@ -66,7 +79,7 @@ def list_visible_files(repository: Repository, attribute: str = "linguist-genera
 
 
 VISIBLE = {".gitattributes", "RUNBOOK.md", "SHA256SUMS", "manifest.toml", "parts/VERSION"} | {
-    f"parts/{kind}-pve{number}.sh" for kind in ("title", "node") for number in (1, 2, 3)
+    f"parts/{name}.sh" for n in (1, 2, 3) for name in (f"title-pve{n}", f"title-pve{n}.summary", f"node-pve{n}")
 }
 
 

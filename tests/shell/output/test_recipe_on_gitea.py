@@ -15,15 +15,13 @@ import pytest
 from helpers import gitea, workstation
 from helpers.ci_recipes import RECIPES, install_recipe
 from helpers.gitea import call_api, wait_for
+from helpers.independent_changes import CHANGES, CLUSTER, commit_on_branch
 from helpers.repository_support import Repository
 from sandbox.requirements import require
 
 pytestmark = [pytest.mark.weekly, pytest.mark.slow]
 
 REPOSITORY = "/repos/anna/cluster"
-CLUSTER = workstation.describe_small_cluster("office", "pve-9").replace(
-    "[cluster]\n", '[cluster]\ncommit_scripts = false\ntimezone = "Europe/Berlin"\n'
-)
 FAILED = "The check has failed"
 
 
@@ -53,9 +51,12 @@ def runner(wheel: Path, tmp_path: Path) -> Iterator[gitea.Runner]:
             server.shutdown()
 
 
+def get_address(owner: str) -> str:
+    return gitea.URL.replace("//", f"//{owner}:{gitea.PASSWORD}@") + f"/{owner}/cluster"
+
+
 def push(clone: Repository, branch: str, owner: str = "anna") -> None:
-    address = gitea.URL.replace("//", f"//{owner}:{gitea.PASSWORD}@")
-    clone.run(f"git -c http.proxy= push -q {address}/{owner}/cluster HEAD:refs/heads/{branch}")
+    clone.run(f"git -c http.proxy= push -q {get_address(owner)} HEAD:refs/heads/{branch}")
 
 
 def commit_zone(clone: Repository, zone: str, *, builds: bool = True) -> None:
@@ -74,16 +75,55 @@ def read_status(clone: Repository) -> str:
     return str(call_api("anna", "GET", f"{REPOSITORY}/commits/{commit}/status")["state"])
 
 
-@pytest.mark.needs("root", "ip")
-@pytest.mark.package_index
-def test_a_pull_request_gets_one_current_comment(runner: gitea.Runner, wheel: Path, tmp_path: Path) -> None:
+def merge(number: int) -> None:
+    wait_for(lambda: call_api("anna", "GET", f"{REPOSITORY}/pulls/{number}")["mergeable"])
+    call_api("anna", "POST", f"{REPOSITORY}/pulls/{number}/merge", {"Do": "merge"})
+    assert call_api("anna", "GET", f"{REPOSITORY}/pulls/{number}")["merged"]
+
+
+@pytest.fixture
+def clone(runner: gitea.Runner, wheel: Path, tmp_path: Path) -> Repository:
+    """Returns a repository whose main branch is on Gitea, and has passed its check."""
     clone = Repository(tmp_path / "site", CLUSTER)
     install_recipe("gitea", clone.place, f"http://127.0.0.1:8000/wheels/{wheel.name}")
     clone.commit()
     call_api("anna", "POST", "/user/repos", {"name": "cluster", "private": True, "default_branch": "main"})
     push(clone, "main")
-    wait_for(lambda: not call_api("anna", "GET", REPOSITORY)["empty"])
+    job = runner.run_next_job()
+    assert job.has_passed, job.log
+    return clone
 
+
+@pytest.mark.needs("root", "ip")
+@pytest.mark.package_index
+def test_five_pull_requests_merge_without_a_new_build(runner: gitea.Runner, clone: Repository) -> None:
+    for branch, (old, new) in CHANGES.items():
+        commit_on_branch(clone, branch, old, new)
+        push(clone, branch)
+        call_api("anna", "POST", f"{REPOSITORY}/pulls", {"title": branch, "head": branch, "base": "main"})
+        job = runner.run_next_job()
+        assert job.has_passed, job.log
+
+    for number in range(1, len(CHANGES) + 1):
+        merge(number)
+        job = runner.run_next_job()  # that of the main branch
+        assert job.has_passed, job.log
+        assert len(list_comments(number)) == 1
+
+    clone.run(f"git switch -q main && git -c http.proxy= pull -q --ff-only {get_address('anna')} main")
+    assert all(new in (clone.place / "cluster.toml").read_text() for _, new in CHANGES.values())
+    clone.pvegen("build", "--check")
+    assert read_status(clone) == "success"
+
+    commit_zone(clone, "Europe/Paris", builds=False)
+    push(clone, "main")
+    assert not runner.run_next_job().has_passed
+    assert read_status(clone) == "failure"
+
+
+@pytest.mark.needs("root", "ip")
+@pytest.mark.package_index
+def test_a_pull_request_gets_one_current_comment(runner: gitea.Runner, clone: Repository) -> None:
     commit_zone(clone, "Europe/Lisbon")
     push(clone, "zone")
     call_api("anna", "POST", f"{REPOSITORY}/pulls", {"title": "Zone", "head": "zone", "base": "main"})
@@ -111,9 +151,7 @@ def test_a_pull_request_gets_one_current_comment(runner: gitea.Runner, wheel: Pa
     assert job.has_passed and "Europe/Paris" in job.log, job.log
     assert list_comments(2) == []
 
-    wait_for(lambda: call_api("anna", "GET", f"{REPOSITORY}/pulls/2")["mergeable"])
-    call_api("anna", "POST", f"{REPOSITORY}/pulls/2/merge", {"Do": "merge"})
-    assert call_api("anna", "GET", f"{REPOSITORY}/pulls/2")["merged"]
+    merge(2)
 
 
 def test_actionlint_accepts_the_workflows() -> None:

@@ -90,7 +90,7 @@ def test_a_recipe_matches_its_schema_and_passes_shellcheck(forge: str) -> None:
 @pytest.mark.parametrize("forge", ["gitea", "github"])
 def test_only_a_fork_is_excused_from_the_comment(forge: str) -> None:
     recipe = read_recipe(forge)
-    assert recipe[True] == "pull_request"  # YAML 1.1 reads the key `on` as a boolean
+    assert recipe[True] == {"pull_request": None, "push": {"branches": ["main"]}}  # YAML 1.1 reads `on` as a boolean
     steps = recipe["jobs"]["review"]["steps"]
     assert [step for step in steps if "continue-on-error" in step] == []
     assert (
@@ -124,6 +124,27 @@ def test_the_review_names_its_commit_and_the_files_that_a_forge_may_hide(clone: 
     review = run_review(clone)[1]
     assert review.startswith(f"Review of commit {clone.run('git rev-parse HEAD')}")
     assert re.findall(r"(?m)^    (\S+): ", review) == ["folded", "long", "opaque"]
+
+
+@pytest.mark.slow
+@pytest.mark.ci
+@pytest.mark.parametrize("forge", ["github", "gitlab"])
+def test_the_main_branch_is_checked_without_a_comment(clone: Repository, forge: str) -> None:
+    clone.env = {name: value for name, value in clone.env.items() if not name.startswith("CI_MERGE_REQUEST")}
+    clone.env |= {"GITHUB_BASE_REF": "", "GITHUB_REF_NAME": "main", "COMMENT_TOKEN": "secret"}
+    clone.run("git switch -q main")
+    log, _ = run_review(clone, forge, status=EXIT_CHANGES)
+    assert has_command_message(log, "build", "differs", path="dist/small/manifest.toml") and "comment.py" not in log
+    clone.pvegen("build", "--no-lint")
+    run_review(clone, forge)
+
+
+@pytest.mark.slow
+def test_a_changed_part_of_a_build_elsewhere_fails(clone: Repository) -> None:
+    clone.pvegen("build", "--no-lint", "-o", "elsewhere")
+    clone.commit()
+    clone.run("git update-ref refs/remotes/target HEAD && echo : >>elsewhere/small/parts/node-pve1.sh")
+    assert "elsewhere/small/parts/node-pve1.sh" in run_review(clone, status=1)[0]
 
 
 @pytest.mark.slow

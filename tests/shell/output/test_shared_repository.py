@@ -115,9 +115,7 @@ def test_only_the_option_tracked_fails_on_the_untracked_parts_of_a_new_node(
     repository.run("git add -u")
     repository.pvegen(*CHECK)
     output = repository.pvegen(*CHECK, "--tracked", status=EXIT_CHANGES)
-    assert has_command_message(
-        output, "build", "untracked", files="dist/small/parts/node-pve2.sh dist/small/parts/title-pve2.sh"
-    )
+    assert has_command_message(output, "build", "untracked", files="dist/small/parts/node-pve2.sh")
     repository.run(output.splitlines()[-1])
     repository.pvegen(*CHECK, "--tracked")
 

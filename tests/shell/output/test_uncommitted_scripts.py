@@ -27,8 +27,7 @@ pytestmark = pytest.mark.not_quick
 BUILD = ("build", "--no-lint")
 CHECK = (*BUILD, "--check")
 KEY = "commit_scripts = false\n"
-VISIBLE = {".gitattributes", "RUNBOOK.md", "SHA256SUMS", "manifest.toml"}
-VISIBLE |= {"parts/VERSION", "parts/title-pve1.sh", "parts/node-pve1.sh"}
+VISIBLE = {".gitattributes", "manifest.toml", "parts/VERSION", "parts/node-pve1.sh"}
 
 
 def describe(*other_nodes: str, name: str = "small") -> str:
@@ -126,12 +125,12 @@ def test_a_clone_with_autocrlf_passes_the_check(tmp_path: Path, key: str) -> Non
     repository.pvegen(*CHECK)
 
 
-def test_only_the_records_are_collapsed_and_nothing_is_vendored(repository: Repository) -> None:
+def test_only_the_manifest_is_collapsed_and_nothing_is_vendored(repository: Repository) -> None:
     repository.run("echo 'dist/** linguist-vendored' >.gitattributes && touch dist/small/parts/title-mine.sh")
     repository.commit()
     for attribute in ("linguist-generated", "gitlab-generated"):
         folded = repository.run(f"git ls-files ':(attr:{attribute})'").replace("dist/small/", "").split()
-        assert folded == ["RUNBOOK.md", "SHA256SUMS", "manifest.toml", "parts/title-pve1.sh"]
+        assert folded == ["manifest.toml"]
     assert repository.run("git ls-files dist ':(exclude,attr:-linguist-vendored)'") == ""
 
 

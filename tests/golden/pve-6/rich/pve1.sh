@@ -14,16 +14,8 @@ unit_names=$unit_names' pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm
 unit_names=$unit_names' pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
-secret_names='copies'
-
-# On a cluster member, rollback undoes only the files, and the units, of these steps.
-member_undoes_files='time packages web copy watch'
-member_undoes_units='time copy watch'
-# The watch reports the findings of these steps once for the whole cluster.
-cluster_steps='datacenter exclusive'
 
 # The steps, in order.
-step_names='host time bridge names packages repositories install ssh root-login services trust create manager kernel sysctl web datacenter health copy watch exclusive'
 each_step() {
     if step host 'host and system requirements'; then step_host; fi
     if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
@@ -59,7 +51,7 @@ step_host() {
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
     # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
-    need_cluster_build 22fbe49e73541699 pve1
+    need_cluster_build "$cluster_build" pve1
     # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
     # permissions are recorded in /etc/pve/pvegen-described.
     set_described_objects <<'END'

@@ -14,12 +14,7 @@ unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
-# On a cluster member, rollback undoes only the files, and the units, of these steps.
-member_undoes_files='time'
-member_undoes_units='time'
-
 # The steps, in order.
-step_names='host time bridge names ssh root-login services trust create manager datacenter health exclusive'
 each_step() {
     if step host 'host and system requirements'; then step_host; fi
     if step time 'one time service'; then step_time; fi
@@ -47,7 +42,7 @@ step_host() {
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
     # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
-    need_cluster_build 22fbe49e73541699 pve1
+    need_cluster_build "$cluster_build" pve1
     # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
     # permissions are recorded in /etc/pve/pvegen-described.
     set_described_objects <<'END'
