@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator
 
 from pvegen.describe.checks.context import CheckContext
@@ -99,9 +100,12 @@ def _check_text(context: CheckContext, here: Path, file: File, reader: Reader) -
 
     if "cron_percent" not in reader.needs:
         return
+    faulty_lines: dict[str, list[int]] = defaultdict(list)
     for number, line in enumerate(file.data.split(b"\n"), start=1):
         job = _CRON_JOB.match(line)
         if job and "cron_user" in reader.needs and not _CRON_USER.match(job["rest"]):
-            context.report("cron_job_without_user", place, underline="key", value=file.path, number=number)
+            faulty_lines["cron_job_without_user"].append(number)
         if job and _DATE_FORMAT.search(job["rest"]):
-            context.report("cron_job_with_percent", place, underline="key", value=file.path, number=number)
+            faulty_lines["cron_job_with_percent"].append(number)
+    for error_name, numbers in faulty_lines.items():
+        context.report(error_name, place, underline="key", value=file.path, numbers=numbers)

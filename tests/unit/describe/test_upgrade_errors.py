@@ -20,6 +20,7 @@ realm = [
     { name = "corp", type = "ad", server1 = "dc.example.org", domain = "example.org", mode = "ldaps" },
 ]
 """,
+    "jobs": b"@daily /bin/date +%F\r\n" * 2,
     "step.sh": b"want_directory /srv/a\n" + b"touch /srv/b\n" * 7,
 }
 SETTINGS = r"""
@@ -42,7 +43,8 @@ file = [
     { path = "/etc/nut/upsd.users", content = "password = Vq7-harbour-Lk29\n" },
     { path = "/etc/motd", content = "Welcome to {{ node.name }}\n" },
     { path = "/etc/default/smartmontools", lines = { "smartd_opts=" = "--interval=1800" } },
-    { path = "/etc/cron.d/a.b", mode = "0664", owner = "backup", content = "@daily /bin/date +%F\r\n" },
+    { path = "/etc/cron.d/a.b", mode = "0664", owner = "backup", source = "jobs" },
+    { path = "/etc/vzdump.conf", content = "prune-backups: keep-last=1\n" },
     { path = "/etc/cron.daily/tidy", mode = "0755", content = "true\n" },
 ]
 
@@ -85,6 +87,12 @@ def test_one_check_reports_every_new_error(format_number: int) -> None:
 def test_one_check_names_every_faulty_line_of_a_step() -> None:
     (error,) = (diagnostic for diagnostic in load(3).diagnostics if diagnostic.code == "PVE065")
     assert error.facts["found"] == [f"touch in line {number}" for number in range(2, 9)]
+
+
+@pytest.mark.parametrize("code", ["PVE268", "PVE269"])
+def test_one_check_names_every_faulty_line_of_a_cron_table(code: str) -> None:
+    (error,) = (diagnostic for diagnostic in load(3).diagnostics if diagnostic.code == code)
+    assert error.facts["numbers"] == [1, 2]
 
 
 def test_the_changelog_has_a_required_action_for_every_new_error() -> None:
