@@ -158,7 +158,8 @@ def check_changed_keys_are_reported(
             continue
         for changed in vary.generate_description_variants(rich.description, leaf):
             seen.add((table, leaf.path[-1]))
-            if leaf.path == ("cluster", "target"):
+            # No other format is built. test_diff_removals.py tests the move from them.
+            if leaf.path in (("cluster", "target"), ("format",)):
                 continue
             view = derive_cluster_settings(changed)
             comparison = compare_views(rich, view)
