@@ -51,7 +51,7 @@ def test_the_help_and_the_self_check_are_a_shared_part() -> None:
 
 
 def test_many_secrets_are_listed_on_short_lines(tmp_path: Path) -> None:
-    users = [f"o'brien{number}@pve" for number in range(300)]
+    users = [f"first.lastname{number}@pve" for number in range(300)]
     text = DESCRIPTION + "".join(f'[[user]]\nname = "{user}"\n' for user in users)
     script = workstation.render_scripts(workstation.load_view_from_text(text, tmp_path))[0]
     summary = script.split_head()[2]
