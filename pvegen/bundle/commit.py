@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import subprocess
 import time
-from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -17,7 +16,7 @@ from pvegen.comparison.reverts import list_description_files, list_submodules
 from pvegen.comparison.stale_build import find_built_description
 from pvegen.describe.load import load_unchecked_description
 from pvegen.messages.errors import print_error
-from pvegen.output.manifest import MANIFEST, Manifest, parse_manifest
+from pvegen.output.manifest import COMPLETE_MANIFEST, MANIFEST, Manifest, parse_manifest
 from pvegen.support.git import read_git_output, run_git
 
 UNCOMMITTED, _UNKNOWN = "uncommitted", "unknown"
@@ -96,13 +95,28 @@ def _explain_other_scripts(repository: Path, manifest: Manifest) -> str:
             committed = parse_manifest(read_git_output(repository, "cat-file", "blob", f"HEAD:{path}"))
         except ValueError:
             continue  # another program's file
-        if committed.digests == manifest.digests or manifest.belongs_to(partial(_read_beside, repository, path)):
+        if not committed.has_checksums:
+            committed = _find_local_build(repository, path) or committed
+        if committed.digests == manifest.digests:
             return ""
-        key = "uncommitted_build" if committed.version == manifest.version else "uncommitted_version"
+        if committed.version != manifest.version:
+            key = "uncommitted_version"
+        else:
+            key = "uncommitted_build" if committed.has_checksums else "not_built_from_head"
         warning = format_bundle_message(key, file=path, committed=committed.version, version=manifest.version)
     return warning
 
 
-def _read_beside(repository: Path, manifest_path: str, name: str) -> bytes:
-    """Returns a file of HEAD from the folder of a manifest, or nothing if it is missing."""
-    return run_git(repository, "cat-file", "blob", f"HEAD:{manifest_path.removesuffix(MANIFEST)}{name}").stdout
+def _find_local_build(repository: Path, manifest_path: str) -> Manifest | None:
+    """Returns the complete manifest of this clone's own build, if that has produced the files which HEAD has.
+
+    With `commit_scripts = false`, only a build shows which scripts belong to a commit. A bundle could claim any.
+    """
+    folder = manifest_path.removesuffix(MANIFEST)
+    top = repository / read_git_output(repository, "rev-parse", "--show-cdup").strip()
+    try:
+        local = parse_manifest((top / folder / COMPLETE_MANIFEST).read_text("utf-8"))
+    except (OSError, ValueError):
+        return None
+    is_of_head = local.belongs_to(lambda name: run_git(repository, "cat-file", "blob", f"HEAD:{folder}{name}").stdout)
+    return local if is_of_head else None

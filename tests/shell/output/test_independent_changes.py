@@ -152,18 +152,27 @@ def test_receipts_tell_an_older_build_from_a_newer_one_and_from_another_branch(r
 
 @pytest.mark.needs("ssh-keygen")
 def test_a_signature_names_only_the_commit_that_builds_its_scripts(repository: Repository) -> None:
-    def sign() -> str:
-        repository.pvegen("sign", "office.tar", "--key", ".git/key")
+    def sign(warning: str) -> str:
+        output = repository.pvegen("sign", "office.tar", "--key", ".git/key")
+        assert has_command_message(output, "bundle", warning) if warning else "warning" not in output
         return (repository.place / "office.tar.sig").read_text().partition("Z ")[2].split()[0]
 
     repository.run("ssh-keygen -q -t ed25519 -N '' -f .git/key")
     repository.pvegen("bundle")
-    repository.pvegen("verify-bundle", "--no-signature", "office.tar")
-    assert sign() == repository.run("git rev-parse HEAD").strip()
+    assert sign("") == repository.run("git rev-parse HEAD").strip()
     for name in ("parts/VERSION", "parts/node-pve3.sh"):
         repository.run(f"echo >>dist/office/{name} && git commit -qam 'Build with another pvegen'")
-        assert sign() == "uncommitted"
+        assert sign("not_built_from_head") == "uncommitted"
         repository.run("git reset -q --hard HEAD~")
+
+    # This bundle is consistent, and its manifest lists the committed files, but a script has another line.
+    edit = "old=$(sha256sum <pve1.sh | cut -c-64) && echo : >>pve1.sh && new=$(sha256sum <pve1.sh | cut -c-64)"
+    repository.run(f'cd dist/office && {edit} && sed -i "s/$old/$new/" SHA256SUMS parts/manifest.toml')
+    repository.pvegen("bundle")
+    repository.run("git clean -qfdx dist")
+    assert sign("not_built_from_head") == "uncommitted"
+    repository.pvegen(*BUILD)
+    assert sign("uncommitted_build") == "uncommitted"
 
 
 def test_the_inventory_knows_the_nodes_and_whether_their_scripts_are_current(repository: Repository) -> None:
