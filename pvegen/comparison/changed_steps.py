@@ -61,10 +61,10 @@ def _omit_repeating_values(values: dict[str, Any]) -> dict[str, Any]:
     For example, "cluster_build" is a checksum of all cluster-wide settings. Without this function, a new storage would
     also count as a change of the step that has this checksum.
     """
-    # The lines "except PATTERN" of this list are kept, because they can change while all other steps stay the same.
-    exceptions = [line for line in values.get("described_objects", ()) if line.startswith("except ")]
+    # These lines of the list are kept, because they can change while all other steps stay the same.
+    kept = [line for line in values.get("described_objects", ()) if line.startswith(("except ", "imported "))]
     repeating: dict[str, Any] = {"cluster_build": [], "own_pools": "", "other_mount_points": "", "time_role": ""}
-    return values | repeating | {"described_objects": exceptions, "pam_accounts": []}
+    return values | repeating | {"described_objects": kept, "pam_accounts": []}
 
 
 def _assess_step_risk(name: str, old: Step | None, new: Step | None) -> Risk:

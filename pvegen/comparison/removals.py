@@ -38,6 +38,10 @@ def correct_removal_steps(
 
     `edited` is the old description with only this edit. `all_dropped` are the objects that all edits together drop.
     """
+    if edit.path == ("exclusive", "imported") and set(edit.now) - set(edit.was):
+        # A step changes only if the added name is not described.
+        return [step._replace(risk=Risk.REMOVES) for step in steps]
+
     first_node = edit.new.description.node[0].name  # it removes the cluster-wide objects
     dropped = _list_objects_dropped_by(edit, edited, all_dropped)
     fates = {item.fate for item in dropped}

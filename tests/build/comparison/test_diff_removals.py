@@ -13,6 +13,7 @@ NO_LOGIN = BEN + "needs_password = false\n"
 OTHER_TOKEN = '[[user]]\nname = "anna@pam"\n' + TOKEN.replace("ben@pve", "anna@pam")
 RULE = '[[ha.rule]]\nrule = "{}"\ntype = "node-affinity"\nresources = ["vm:{}"]\nnodes = ["pve1"]\n'
 FIRST_RULE, SECOND_RULE = RULE.format("first", 100), RULE.format("second", 101)
+IMPORTED_BEN = '[exclusive]\nimported = ["user/ben@pve"]\n'
 MEMBER = '[[group]]\nname = "ops"\n' + BEN
 USERS, RULES, GROUPS = declare_exclusive("user", "token"), declare_exclusive("ha.rule"), declare_exclusive("group")
 
@@ -35,6 +36,11 @@ USERS, RULES, GROUPS = declare_exclusive("user", "token"), declare_exclusive("ha
         (BEN, "", {"user[ben@pve]": {"removes", "access"}}),
         (BEN, declare_exclusive(exceptions=("user/ben@pve",)), {"user[ben@pve]": {"left"}, "exclusive.except": set()}),
         (BEN, USERS, {"user[ben@pve]": {"removes", "access"}, "exclusive.tables": {"removes"}}),
+        ("", IMPORTED_BEN, {"exclusive.imported": {"removes"}}),
+        ("", IMPORTED_BEN.replace("user/ben@pve", "account/ben"), {"exclusive.imported": {"removes"}}),
+        (BEN, BEN + IMPORTED_BEN, {"exclusive.imported": set()}),
+        (IMPORTED_BEN, "", {"exclusive.imported": set()}),
+        (BEN + IMPORTED_BEN, IMPORTED_BEN, {"user[ben@pve]": {"removes", "access"}}),
         (USERS, BEN + USERS, {"user[ben@pve]": {"access"}}),
         (USERS, declare_exclusive("user"), {"exclusive.tables": set()}),
         (USERS, declare_exclusive("user", "token", exceptions=("user/a*",)), {"exclusive.except": set()}),
