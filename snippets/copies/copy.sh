@@ -93,8 +93,11 @@ check_newest_copy() {
         request_copy {{ fault("copy.earlier_secret", name=v("$newest_name"), not_in_id="name") }}
     elif [ "$(access_copy_storage sha256sum "$copy_folder/$newest_name" | cut -c -64)" != "$newest_sum" ]; then
         request_copy {{ fault("copy.damaged", path=v("$copy_folder/$newest_name"), not_in_id="path") }}
+    elif [ -n "${osd_without_copy:-}" ]; then
+        request_copy {{ fault("copy.lacks_new_key", osd=v("$osd_without_copy")) }}
     else
         same {{ m("copy.recent", name=v("$newest_name")) }}
+        if [ -n "${awaits_encrypted_osd:-}" ]; then conditionally request_copy; fi
     fi
 }
 

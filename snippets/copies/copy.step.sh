@@ -4,6 +4,9 @@ step_copy() {
     want_copy_timer {{ every | string }}
     # "secret copies" writes /etc/pve/priv/pvegen-copies.secret.
     want_copy_secret {{ maker }}
+{% for disk in encrypted_disks %}
+    expect_key_in_copy {{ disk }}
+{% endfor %}
     # Writes to {{ "pvegen-copies/" ~ cluster ~ "/" ~ node }} on the storage, and removes this installation's oldest copies there.
     want_recent_copy
 }

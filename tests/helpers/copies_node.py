@@ -59,14 +59,16 @@ PROGRAMS = {
 
 
 @cache
-def build_functions() -> str:
+def build_functions(description: str = SINGLE_NODE + TABLES) -> str:
     """Returns the script's functions. The cipher has its own tests, so its key derivation is shortened."""
-    script = support.build(SINGLE_NODE + TABLES)["pve1"]
+    script = support.build(description)["pve1"]
     return script.partition("\nset -u\n")[2].removesuffix(END).replace("200_000", "2")
 
 
 class Node:
     """A single node that has the secret, the timer and a mounted storage."""
+
+    description = SINGLE_NODE + TABLES
 
     def __init__(self, root: Path) -> None:
         self.root, self.folder = root, root / "nas/pvegen-copies/alone/pve1"
@@ -90,7 +92,7 @@ class Node:
         (self.root / "bin" / name).chmod(0o755)
 
     def run(self, commands: str, call: str = "apply", now: int = NOW) -> str:
-        functions = build_functions().replace("/etc/pve/", "@/pve/").replace("/run/pvegen", "@/run")
+        functions = build_functions(self.description).replace("/etc/pve/", "@/pve/").replace("/run/pvegen", "@/run")
         functions = functions.replace("/etc/corosync/", "@/corosync/")
         functions = re.sub(r"@/(?=pve/|run|corosync/)", f"{self.root}/", functions)
         start = f"set -u; export T={self.root} LC_ALL=C; PATH=$T/bin:$PATH call={call} now={now}"

@@ -9,7 +9,7 @@ from pvegen.tables.copies.model import DEFAULT_KEEP, DEFAULT_SCHEDULE
 from pvegen.targets import Target
 
 
-def plan_copies(view: View, _: Target, __: NodeView) -> list[Step]:
+def plan_copies(view: View, _: Target, node: NodeView) -> list[Step]:
     """Return the step that schedules the copies, if [copies] is set."""
     stated = view.description.copies
     if stated.storage is None:
@@ -21,6 +21,7 @@ def plan_copies(view: View, _: Target, __: NodeView) -> list[Step]:
         # The age limit of the newest copy: two periods.
         "hours": 2 * get_period(every) // 3600,
         "keep": stated.keep or DEFAULT_KEEP,
+        "encrypted_disks": [osd.dev for osd in node.node.osd if osd.encrypted],
         "maker": view.nodes[0].name,
     }
     return [Step(name="copy", snippet="copy", values=values)]

@@ -15,6 +15,7 @@ pytestmark = [pytest.mark.needs("openssl", "perl"), pytest.mark.core]
 
 FIRST, SECOND, UNENCRYPTED = (f"{digit * 8}-1111-4222-8333-444444444444" for digit in "abc")
 KEYS = {FIRST: "Zmlyc3Q/+a2V5==", SECOND: "c2Vjb25k/+a2V5=="}
+DISK = "/dev/disk/by-id/ata-data"
 CEPH = """case $* in
     *"osd dump"*) cat "$T/osd-map" ;;
     *"config-key dump dm-crypt/osd/ "*) cat "$T/monitor-keys" ;;
@@ -111,3 +112,33 @@ def test_the_last_copy_with_the_keys_is_kept_while_it_needs_another_secret(node:
         write_files(node.root, {SECRET_FILE: f"{SECRET}\n"})
     assert "lacks keys" not in node.copy()
     assert (node.read_copied_keys(), len(node.list_files())) == (KEYS, 2)
+
+
+class OsdNode(CephNode):
+    """A node whose description has an encrypted OSD."""
+
+    description = (
+        CephNode.description.replace("[copies]", f'[[node.osd]]\ndev = "{DISK}"\nencrypted = true\n[copies]')
+        + '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
+    )
+
+    def run_step(self, call: str, uuid: str, setup: str = "") -> str:
+        """Runs the step without its timer and its secret. The disk has the OSD with this UUID, if any."""
+        tags = f"ceph.type=block,ceph.osd_id=1,ceph.osd_fsid={uuid},ceph.cluster_fsid=a-b,ceph.encrypted={int(uuid in KEYS)}"
+        self.add_program("lvs", f"echo '{DISK}(0);osd-block;/dev/ceph/block;{tags}'" if uuid else "")
+        return self.run(f"want_copy_timer() {{ :; }}; want_copy_secret() {{ :; }}; {setup} step_copy", call, NOW + DAY)
+
+
+def test_a_new_encrypted_osd_gets_a_copy_at_once(tmp_path: Path) -> None:
+    node = OsdNode(tmp_path)
+    node.set_ceph([FIRST, UNENCRYPTED], keys=[FIRST])
+    node.copy()
+    show_plan = 'conditionally() { echo "perhaps $1"; };'
+    assert node.run_step("check", FIRST, show_plan) == node.run_step("check", UNENCRYPTED, show_plan) == "same"
+    assert node.run_step("check", "", show_plan) == "same\nperhaps request_copy"
+
+    node.set_ceph([FIRST, SECOND], keys=[FIRST, SECOND])
+    assert node.run_step("verify", SECOND) == "failed copy.lacks_new_key|osd=osd.1"
+    assert node.run_step("apply", SECOND, "now=$((now + 1));") == "changed"
+    assert node.read_copied_keys() == KEYS
+    assert node.run_step("verify", SECOND) == "same"
