@@ -92,6 +92,14 @@ def test_no_cluster_is_created_unless_every_node_is_seen_outside_one(
     assert fresh.list_events() == ["login pve2 no"]
 
 
+def test_a_failed_login_is_not_taken_for_an_existing_cluster(fresh: Console) -> None:
+    fresh.write("/srv/pve2.state", "Permission denied.\n")
+    output = fresh.call("apply", OUTSIDE).output
+    assert "pve2: Permission denied." in output
+    assert "When they accept a login" in output
+    assert "--replaced" not in output
+
+
 class Situation(NamedTuple):
     """The states of pve1 and pve2 as greet.sh names them, the machine ID of pve2, and an offline member."""
 

@@ -51,3 +51,24 @@ def test_only_a_change_that_the_description_asks_for_is_its_own(name: str, tmp_p
 def test_a_fabric_is_a_draft_and_an_ipam_needs_no_activation(awk: str, tmp_path: Path) -> None:
     files = {"zones.cfg": OURS, "fabrics.cfg": "ospf_fabric: a\n", "ipams.cfg": "netbox: a\n"}
     assert list_changes(tmp_path, files, awk=awk) == ["draft other", "draft sdn/fabrics.cfg"]
+
+
+@pytest.mark.parametrize(
+    ("setup", "is_noted"),
+    [
+        ("", True),
+        ("sdn_drafts=''", False),
+        ("makes=''", False),
+        ("sdn_changes='own sdn/zones.cfg/ours'", False),
+        ("planned_changes='change sdn change sdn/zones.cfg/ours'", False),
+    ],
+)
+def test_drafts_are_noted_only_if_they_stay_pending(setup: str, is_noted: bool) -> None:
+    commands = f"""{read_chapters("sdn")}
+        call=apply makes=yes sdn_drafts=sdn/zones.cfg/other sdn_changes='' planned_changes=''
+        filter_recorded_changes() {{ :; }}
+        note() {{ echo "$1"; }}
+        {setup}
+        note_sdn_drafts
+    """
+    assert bool(run_runtime(commands)) == is_noted

@@ -108,6 +108,11 @@ def test_an_advisory_step_only_warns_in_apply(tmp_path: Path) -> None:
     assert "broken" in result.stdout and "bad 0" in result.stdout
 
 
+def test_accepting_failures_records_none_after_a_healthy_query(tmp_path: Path) -> None:
+    shell, result = run_step(tmp_path, ":", "run_query lvs; accept_failed_queries; has_failed_query || echo answered")
+    assert (result.output, list_query_logs(shell)) == ("answered\n", [])
+
+
 def test_a_wait_forgets_the_failures_of_its_earlier_tries(tmp_path: Path) -> None:
     lvs = "[ -e /root/tried ] || { : >/root/tried; exit 3; }"
     _, result = run_step(tmp_path, lvs, "within 500 run_query lvs; same fine")

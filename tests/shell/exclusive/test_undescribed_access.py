@@ -9,6 +9,7 @@ from helpers.account_cases import (
     ANNAS_KEYS,
     ENTRIES,
     EXPIRED,
+    KEY,
     OWN_LOGIN,
     ROOT_KEYS,
     check_account_case,
@@ -40,6 +41,9 @@ CASES = {
     "verify": Case(f"call=verify; {ACCOUNTS}", 0, "exclusive.undescribed"),
     "check": Case(f"call=check plan_from=''; {ACCOUNTS}", 0, "exclusive.needs_plan"),
     "key": Case(KEYS, changes={ROOT_KEYS: "\n"}),
+    "repeated key": Case(
+        f'call=verify; {KEYS}; echo "failures: $points_bad"', given={ROOT_KEYS: KEY * 2}, prints="failures: 1\n"
+    ),
     "unreadable keys": Case(KEYS, 0, "key.unreadable", fails="awk 1 *authorized_keys"),
     "unparsed keys": Case(KEYS, 0, "key.unreadable", fails="perl"),
     "/etc/pve is not mounted": Case(KEYS, 0, "key.unreadable", given={"/etc/pve/local": None}),

@@ -65,6 +65,16 @@ def test_the_script_runs_only_a_due_step_as_root_on_a_member(tmp_path: Path) -> 
     assert pve.calls == []
 
 
+def test_the_progress_shows_a_failed_query_and_no_advice_that_depends_on_it(tmp_path: Path) -> None:
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
+    pve.set_offline("pve2")
+    (tmp_path / "bin/ping").write_text("#!/bin/sh\necho 'ping: no library' >&2; exit 127\n")
+    status, output = pve.call("pve1")
+    assert status == 2 and "\n  ?  " in output
+    assert "ping: no library" in output
+    assert "is isolated" not in output and "Next, on" not in output
+
+
 def test_a_node_is_not_powered_off_unless_the_votes_allow_it(shell: ShellRunner) -> None:
     setup = printing("list_offline_nodes", "pve3 ") + failing("is_done_off", "has_ha")
     votes = "Total votes: {}\nQuorum: 3\n1 1 10.0.0.1 (local)"
