@@ -46,7 +46,6 @@ file = [
     { path = "/etc/cron.d/a.b", mode = "0664", owner = "backup", source = "jobs" },
     { path = "/etc/vzdump.conf", content = "prune-backups: keep-last=1\n" },
     { path = "/etc/cron.daily/tidy", mode = "0755", content = "true\n" },
-    { path = "/etc/vzdump.conf", content = "prune-backups: keep-last=3\n" },
 ]
 
 [[backup]]
