@@ -103,7 +103,7 @@ def describe(fingerprint: str) -> str:
         ('nic = "bond0"', 'nic = "eno1"'),
         ('[[network.bond]]\nname = "bond0"\nnics = ["eno1", "eno2"]\nmode = "802.3ad"\n', ""),
         ('type = "nfs"\nserver = "10.10.10.9"\nexport =', 'type = "dir"\npath ='),
-        ('servers = ["10.0.0.5", "10.0.0.6"]', 'servers = ["pve1"]'),  # the lab has no time server
+        ('\nservers = ["10.0.0.5", "10.0.0.6"]', '\nservers = ["pve1"]'),  # the lab has no time server
         (THIRD_NODE, THIRD_NODE + THIRD_NODE_RULE),
     )
     text = re.sub(r'(?m)^fingerprint = ".*"', f'fingerprint = "{fingerprint}"', text)

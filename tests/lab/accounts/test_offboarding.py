@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_script_message
 
 from lab.conftest import MakeLab
 from lab.descriptions import PVE, description
@@ -62,19 +63,15 @@ def test_offboarding_with_a_node_that_is_off_and_a_node_that_joins(lab: MakeLab,
     administrator.run(0, "run", "apply", *PLANS)
     assert eve.list_logins(1, 2, 3) == {}
 
-    # pve4 has Eve's key from its installation, and its join gives that key to all nodes.
+    # pve4 has Eve's key from its installation, and its join must not give that key to all nodes.
     nodes.reinstall("pve4", describe(4))
     install_sudo(nodes, "pve4")
     administrator.authorize_on(nodes["pve4"], get_address(4))
     nodes["pve4"].run("cat >>/root/.ssh/authorized_keys", stdin=f"{eve.key}\n").check()
     administrator.build(describe(4))
-    joined = administrator.run(4, "run", "apply")
-    logins = eve.list_logins(1, 2, 3, 4)
-    assert logins == {f"pve{number}": {"root key"} for number in (1, 2, 3, 4)}
-    assert_logins_are_named(joined, logins)
-    assert "Removals are pending" in get_last_line(joined)
-    administrator.run(4, "run", "plan")
-    administrator.run(0, "run", "apply", *PLANS)
+    assert eve.list_logins(4) == {"pve4": {"root key"}}
+    joined = administrator.run(0, "run", "apply")
+    assert has_script_message(joined.stdout, "join.revoked_keys")
     assert eve.list_logins(1, 2, 3, 4) == {}
     assert "Cluster complete" in get_last_line(administrator.run(0, "run", "verify"))
 
