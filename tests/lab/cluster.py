@@ -18,6 +18,7 @@ from scripts import support
 from scripts.nodes import PASSWORD, Nodes, get_root_key, is_quorate, read_members
 
 from . import addressing, container, real, rootfs, system
+from .container import qemu
 from .installer import build_installer_files
 from .node import Node
 
@@ -162,7 +163,8 @@ class Lab(Nodes):
         own = folder / "own"
         base = make_base_layers(here.name)
         disk = _list_saved_layers(self._state[name]) if name in self._state else [own]
-        node = Node(name, folder, [*disk, *base], switches, f"{self.folder.name}-{name}", is_real=self.is_real)
+        layers = [*disk, *qemu.make_layers(base[-1]), *base]
+        node = Node(name, folder, layers, switches, f"{self.folder.name}-{name}", is_real=self.is_real)
         if name not in self._state:
             files = FreshInstallation(name, here, nics, gateway).files() | self._render_root_account(name, base[-1])
             if here.name.startswith("pve-"):
