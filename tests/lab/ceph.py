@@ -168,7 +168,9 @@ def _install_ceph(root: Path) -> list[Path]:
         return []
     # Debian 12 has Ceph 16, where ceph-volume is part of ceph-osd.
     is_debian_12 = "VERSION_CODENAME=bookworm" in (root / "usr/lib/os-release").read_text()
-    packages = ["ceph-mon", "ceph-mgr", "ceph-osd", "ceph-mds", "lvm2", *([] if is_debian_12 else ["ceph-volume"])]
+    packages = ["ceph-mon", "ceph-mgr", "ceph-osd", "ceph-mds", "ceph-fuse", "lvm2"]
+    if not is_debian_12:
+        packages.append("ceph-volume")
     return [addons.install_packages(root, packages)]
 
 
