@@ -42,7 +42,8 @@ def test_a_failed_backup_job_fails_verify_but_not_apply(tmp_path: Path) -> None:
         box.run("/usr/lib/standin/run-job night && echo 'memory: 64' >/etc/pve/qemu-server/100.conf").check()
         applied = workstation.pvegen("apply", "--no-lint", "--yes")
         assert applied.returncode == 0 and "backup job night" in " ".join(applied.stdout.split())
-        assert applied.stdout.endswith("jobs have failed on: pve1.\n") and "healthy" not in applied.stdout
+        assert applied.stdout.endswith("jobs have failed, or described objects are disabled, on: pve1.\n")
+        assert "healthy" not in applied.stdout
         verified = workstation.pvegen("verify", "--no-lint")
         assert verified.returncode == 4 and "job errors" in verified.stdout
         assert "pvegen apply" not in verified.stdout
