@@ -155,7 +155,9 @@ def test_commands_run_only_for_a_change_and_stay_due_after_a_kill(box: Sandbox) 
 
 @pytest.mark.weekly
 def test_a_new_or_corrected_command_is_planned_and_runs_once(box: Sandbox) -> None:
-    entry = format_file("/etc/agent/main", content=ORIGINAL, reload="cron")
+    content = "server = old-value\n"
+    box.put("/etc/agent/main", content, 0o640)
+    entry = format_file("/etc/agent/main", content=content, reload="cron")
     waiting = format_file("/etc/agent/password", secret=True) + 'run = ["/usr/local/bin/tool", "secret", "/dev/null"]\n'
     for word in ("new", "corrected"):
         install(box, entry + f'run = ["/usr/local/bin/tool", "{word}", "/dev/null"]\n', waiting)
