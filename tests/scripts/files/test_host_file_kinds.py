@@ -266,14 +266,15 @@ def test_what_an_upgrade_brings_back_becomes_the_original(box: Sandbox, tmp_path
         box.run("dpkg -i /root/agent.deb").check()
 
     upgrade("1")
-    install(box, format_file("/etc/agent/job", absent=True), format_file("/etc/agent/conf") + 'lines.server = "mine"\n')
+    conf = format_file("/etc/agent/conf") + 'lines.server = "server mine"\n'
+    install(box, format_file("/etc/agent/job", absent=True), conf)
     run(box, "apply").expect(0)
     box.put("/etc/agent/job", "written manually\n")
     assert list_faults(run(box, "apply").expect(78)) == ["file.by_hand"]
     upgrade("2")
     assert list_faults(run(box, "verify").expect(1)) == ["file.differs", "file.unwanted"]
     run(box, "apply").expect(0)
-    assert (box.read("/etc/agent/conf"), box.exists("/etc/agent/job")) == ("mine\n", False)
+    assert (box.read("/etc/agent/conf"), box.exists("/etc/agent/job")) == ("server mine\n", False)
     run(box, "rollback").expect(0)
     assert box.run("cat /etc/agent/job /etc/agent/conf").stdout == "server 2\nserver 2\n"
 
