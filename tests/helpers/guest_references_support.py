@@ -68,7 +68,7 @@ class Cluster:
     def run(self, tables: str, call: str = "check", variables: str = "") -> Result:
         """Run the steps of a description with these tables. `variables` stands for the options of the script."""
         script = render_script(tables, self.target)
-        shared = script[script.index("\nnode=") :].rpartition('main "$@"')[0].replace("/etc/pve", str(self.pve))
+        shared = script.partition("\nset -u\n")[2].rpartition('main "$@"')[0].replace("/etc/pve", str(self.pve))
         steps = "".join(
             f"step={name}; if comes_to {name}; then step_{name}; fi\n" for name in STEPS if f"step_{name}()" in script
         )

@@ -64,7 +64,7 @@ class Cluster:
         self._write_files()
         head = workstation.describe_small_cluster(target="pve-9")
         script = workstation.render_scripts(pve_values.load_view(head + tables))[0].text
-        shared = script[script.index("\nnode=") :].rpartition('main "$@"')[0].replace("/etc/pve", str(self.pve))
+        shared = script.partition("\nset -u\n")[2].rpartition('main "$@"')[0].replace("/etc/pve", str(self.pve))
         steps = [f"step={name}; step_{name}; record_applied_keys" for name in STEPS if f"step_{name}()" in script]
         commands = f"""
             export LC_ALL=C\n{shared}{ENVIRONMENT}
