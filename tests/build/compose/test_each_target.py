@@ -81,7 +81,7 @@ def render_target_scripts(view: View, system: Target | None = None) -> list[Rend
 
 def extract_node_part(script: RenderedScript) -> str:
     """Returns the node-specific part of a script, from the node name to the last step."""
-    return script.head[script.head.index("\nnode=") + 1 :]
+    return script.split_head()[2] + script.head[script.head.index("\nnode=") + 1 :]
 
 
 def build_golden_files(view: View) -> dict[str, str]:

@@ -1,3 +1,13 @@
+# A summary of the steps of node pve1, which follow.
+step_names='host time bridge names packages repositories install ssh root-login services trust create manager kernel sysctl web datacenter health copy watch exclusive'
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time packages web copy watch'
+member_undoes_units='time copy watch'
+# The watch reports the findings of these steps once for the whole cluster.
+cluster_steps='datacenter exclusive'
+secret_names='copies'
+cluster_build='22fbe49e73541699' # the checksum of the cluster-wide settings
+
 node='pve1'
 node_address='10.20.0.11'
 cluster='rich'
