@@ -117,6 +117,7 @@ def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     assert f"\n+pvegen {__version__}\n" in visible
     # Each node's summary has lines that were in its own part.
     assert len(re.findall(r"\ndiff --git (?!\S+summary)", visible)) < 12
+    assert len(re.findall(r"\ndiff --git \S+summary", visible)) == 3
     repository.pvegen("diff", "--since", "main~", "--exit-code", status=EXIT_CHANGES)
     assert "nothing changes on any node" in repository.pvegen("diff", "--since", "main", "--exit-code")
 
