@@ -30,6 +30,7 @@ RELEASED_VERSIONS = {
     "db6b573cd": "0.12.0",
     "d558d3ecc": "0.13.0",
     "96c9e42d7": "0.14.0",
+    "6a2d65c8c": "0.15.0",
 }
 """Every released commit, oldest first, with the version that its runtime states."""
 RELEASES = tuple(RELEASED_VERSIONS)

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b2cfea4917209322c46950b9d8e24409eb5995493db3cecbc4434b75045f136a'
+digest='2c1487d35321863738adcfb333911696feb1a2eda239ff4260f2bbb4c1086e65'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5883,7 +5883,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.15.0 etcnet 9531b6999da7c742d2a914b2332c5f2de409e83a49c1c48bfe3f929c232db8e0
+# RUNTIME 0.16.0 etcnet 4665b9c914430c214164d6fbc5b51e9702b1551254e77e1e9a8ecfc60126207a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9189,7 +9189,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.15.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.16.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     print_warned_kinds
     # The limits on the number and the length of lines keep the receipt small.
@@ -10248,7 +10248,7 @@ mark_changes() {
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
-    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.15.0'
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.16.0'
     printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f03c5136518208a52f412ea376bd5db92e1d5956e789cfcbcd6132fced0af310'
+digest='8e296a8c0d4a0f84e9f8c37b2205172209b6468c8d0287adbb83b2b45ab272fb'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

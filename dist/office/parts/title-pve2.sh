@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='573dff64b474dee0569721ff3f26f5ce0f31fbce1e8ed790418e46f0265d31d0'
+digest='2afaa1905fc37d186fae2c5ab16147620142500ffa8af8307f4c1ea527e355f7'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
