@@ -20,6 +20,7 @@ from pvegen.describe.checks.trust import is_valid_public_key
 from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
 from pvegen.support import textfile
+from pvegen.tables.accounts.model import split_login_key
 from pvegen.tables.install.answers import RootLogin, render_answer_file
 from pvegen.tables.install.crypt import hash_password, is_password_hash
 from pvegen.tables.install.derivation import (
@@ -57,7 +58,7 @@ _format, _make_error = partial(catalogue.format_message, "answer"), partial(cata
     type=options.FILE_PATH,
     multiple=True,
     metavar="FILE",
-    help="A public ssh key that may log in as root; can be repeated. Default: your key in ~/.ssh.",
+    help="A further public ssh key for root; can be repeated. Default without root_keys: your key in ~/.ssh.",
 )
 @click.option(
     "--password-hash",
@@ -87,8 +88,7 @@ def write_answer_files(
     _check_positional_names(view, target)
     _warn_of_plain_nics(view)
 
-    key_files = keys or [_find_default_public_key()]
-    public_keys = [_read_public_key(path) for path in key_files]
+    public_keys = _select_root_keys(view.description.ssh.root_keys, keys)
     hashed = _read_password_hash(password_hash) if password_hash else hash_password(_prompt_root_password(file))
     login = RootLogin(hashed, public_keys)
 
@@ -158,13 +158,28 @@ def _refuse_positional_disk_names(view: View) -> None:
         raise _make_error("unstable_disk_names", nodes=", ".join(endangered))
 
 
-def _find_default_public_key() -> Path:
-    """Returns the path of the user's default public ssh key."""
+def _select_root_keys(described: Sequence[str], key_files: Sequence[Path]) -> list[str]:
+    """Returns the described keys and those of --key, or else the user's own key. A described key keeps its options.
+
+    The installer writes the lines to authorized_keys unchanged (extract_data in Proxmox::Install).
+    """
     folder = Path.home() / ".ssh"
-    paths = [folder / name for name in _DEFAULT_KEY_NAMES if (folder / name).is_file()]
-    if not paths:
-        raise _make_error("no_key", folder=folder)
-    return paths[0]
+    own_files = [folder / name for name in _DEFAULT_KEY_NAMES if (folder / name).is_file()]
+    if not described:
+        if not key_files and not own_files:
+            raise _make_error("no_key", folder=folder)
+        return [_read_public_key(path) for path in key_files or own_files[:1]]
+
+    if own_files and not key_files and not _has_any_key(" ".join(map(_read_stripped_text, own_files)), described):
+        print(_format("own_key_undescribed", path=own_files[0]), file=sys.stderr)
+    given = [_read_public_key(path) for path in key_files]
+    return [*described, *(key for key in given if not _has_any_key(key, described))]
+
+
+def _has_any_key(text: str, lines: Sequence[str]) -> bool:
+    """Returns whether the text has the key of one of these lines of authorized_keys."""
+    keys = {split_login_key(line)[0] for line in lines}
+    return not keys.isdisjoint(text.split())
 
 
 def _read_stripped_text(path: Path) -> str:
@@ -212,7 +227,7 @@ def _print_answer_summary(view: View, target: Target, output: Path, login: RootL
     width = max(map(len, settings)) + len(".toml")
     for name, installation in settings.items():
         print(_format("erases", file=f"{name}.toml", width=width, disks=", ".join(installation.disks)))
-    print(_format("login", keys=", ".join(key.split(" ", 2)[-1] for key in login.keys)))
+    print(_format("login", keys=", ".join(split_login_key(key)[1] for key in login.keys)))
 
     first = view.nodes[0].name
     first_boot = _format("first_boot") if settings[first].first_boot else ""

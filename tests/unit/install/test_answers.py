@@ -24,6 +24,8 @@ from pvegen.tables.install.answers import RootLogin, render_answer_file
 from pvegen.tables.install.crypt import hash_password, is_password_hash
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo alice@desk"
+RESTRICTED_KEY = f'from="10.0.0.0/24" {KEY}'
+OTHER_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0AAA bob@desk"
 HASH = "$6$saltstring$svn8UoSVapNtMuq1ukKS4tPQd8iKwSMHWjl/O817G3uBnIFNjnQJuesI68u4OTLiBFdcbYEdFCoEOfaS35inz1"
 DESCRIPTION = """\
 format = 3
@@ -185,6 +187,27 @@ def workstation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def run_answer(*arguments: str) -> int:
     return errors.run_with_error_handling(run, ["answer", *arguments])
+
+
+@pytest.mark.parametrize(
+    ("described", "options", "authorized", "warns"),
+    [
+        ([OTHER_KEY], [], [OTHER_KEY], True),
+        ([OTHER_KEY, RESTRICTED_KEY], [], [OTHER_KEY, RESTRICTED_KEY], False),
+        ([OTHER_KEY], ["--key", ".ssh/id_ed25519.pub"], [OTHER_KEY, KEY], False),
+        ([RESTRICTED_KEY], ["--key", ".ssh/id_ed25519.pub"], [RESTRICTED_KEY], False),
+    ],
+)
+def test_described_root_keys_replace_the_key_of_the_user(
+    described: list[str], options: list[str], authorized: list[str], warns: bool, workstation: Path,
+    capsys: pytest.CaptureFixture[str],
+) -> None:  # fmt: skip
+    (workstation / "cluster.toml").write_text(f"{DESCRIPTION}[ssh]\nroot_keys = {described}\n")
+    assert run(["answer", "--password-hash", "hash", *options]) == 0
+    made = tomllib.loads((workstation / "answers/pve1.toml").read_text())["global"]
+    assert made["root-ssh-keys"] == authorized
+    warning = format_message("answer", "own_key_undescribed", path=workstation / ".ssh/id_ed25519.pub")
+    assert (warning in capsys.readouterr().err) == warns
 
 
 @pytest.mark.parametrize("arguments", [["--password-hash", "large"], ["--password-hash", "hash", "--key", "large"]])
