@@ -23,9 +23,9 @@ UNCOMMITTED, _UNKNOWN = "uncommitted", "unknown"
 
 
 class _Commit(NamedTuple):
-    """A commit ID with its date in seconds, or else "uncommitted" with the reason, or "unknown"."""
+    """HEAD's ID and its date in seconds, if there is one, and a warning if the build differs from it."""
 
-    name: str
+    name: str = _UNKNOWN
     seconds: int | None = None
     warning: str = ""
 
@@ -39,23 +39,28 @@ def find_commit(manifest: Manifest, folder: Path) -> str:
     commit = _match_commit(manifest, folder)
     if commit.warning:
         print_error(commit.warning)
+        return UNCOMMITTED
     return commit.name
 
 
 def format_commit_line(manifest: Manifest, folder: Path) -> bytes:
-    """Returns the line that dates an archive with the commit of `find_commit`, or nothing without a commit."""
+    """Returns the line that dates an archive with HEAD, or nothing without a commit.
+
+    Uncommitted changes get that date too. With the present time, an edit would make an outdated clone the newest.
+    """
     commit = _match_commit(manifest, folder)
     if commit.seconds is None:
         return b""
     date = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(commit.seconds))
-    return f"pvegen-commit 1 {date} {commit.name}\n".encode()
+    suffix = f" {UNCOMMITTED}" if commit.warning else ""
+    return f"pvegen-commit 1 {date} {commit.name}{suffix}\n".encode()
 
 
 def _match_commit(manifest: Manifest, folder: Path) -> _Commit:
     path = find_built_description(manifest, folder)
     view = load_unchecked_description(path) if path else None
     if path is None or view is None:
-        return _Commit(_UNKNOWN)
+        return _Commit()
 
     repository = path.parent
     try:
@@ -63,15 +68,17 @@ def _match_commit(manifest: Manifest, folder: Path) -> _Commit:
         files = [*list_description_files(path, view), *list_submodules(path, view)]
         edited_file = _find_uncommitted_file(repository, files, manifest.snippets)
         if edited_file:
-            return _Commit(UNCOMMITTED, warning=format_bundle_message("uncommitted_file", file=edited_file))
-        if warning := _explain_other_scripts(repository, manifest):
-            return _Commit(UNCOMMITTED, warning=warning)
+            warning = format_bundle_message("uncommitted_file", file=edited_file)
+        else:
+            warning = _explain_other_scripts(repository, manifest)
         # A change is as new as its merge or rebase, which keep the author's date.
-        listing = read_git_output(repository, "rev-list", "--no-walk", "--timestamp", "HEAD", "--")
-        seconds, name = listing.split()
-        return _Commit(name, int(seconds))
+        head = read_git_output(repository, "rev-list", "--no-walk", "--timestamp", "--ignore-missing", "HEAD", "--")
     except (OSError, subprocess.SubprocessError):
-        return _Commit(_UNKNOWN)
+        return _Commit()
+    if not head:
+        return _Commit(warning=warning)
+    seconds, name = head.split()
+    return _Commit(name, int(seconds), warning)
 
 
 def _find_uncommitted_file(repository: Path, files: list[str], snippets: tuple[str, ...]) -> str:

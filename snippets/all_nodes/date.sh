@@ -1,7 +1,7 @@
 # --- The bundle's dates, and the cluster's records of the last applied ones. No node's clock is used
 # A .sig file has the archive's signature, the line "pvegen-date 1 ARCHIVE-CHECKSUM TIME COMMIT", and that line's
-# signature. The file COMMIT.txt in the archive has the unsigned line "pvegen-commit 1 TIME COMMIT". The launcher is the
-# command pvegen-bundle, which verifies a bundle and sets PVEGEN_BUNDLE.
+# signature. The file COMMIT.txt in the archive has the unsigned line "pvegen-commit 1 TIME COMMIT [uncommitted]". The
+# launcher is the command pvegen-bundle, which verifies a bundle and sets PVEGEN_BUNDLE.
 {!# PVEGEN_BUNDLE is the archive's path. $overrides contains --take-back if the administrator allows an older
     bundle. #!}
 
@@ -35,14 +35,14 @@ check_bundle_date() {
     print_wrapped "$date_notice"
 }
 
-# read_commit_date: sets $commit_date to "TIME commit ID", and $date_notice, if the bundle was made from a commit.
+# read_commit_date: sets $commit_date to "TIME commit ID", and $date_notice, if the bundle was made in a repository.
 read_commit_date() {
     commit_date=''
     is_bundled COMMIT.txt || return 0
     (cd "$folder" && grep -e ' COMMIT[.]txt$' SHA256SUMS | sha256sum -c --status 2>/dev/null) ||
         refuse "The file COMMIT.txt in $folder is damaged or missing. Unpack the bundle again."
-    commit_date=$(grep -x -E -e "pvegen-commit 1 $time_pattern [0-9a-f]+" "$folder/COMMIT.txt" |
-        awk '{ print $3, "commit", substr($4, 1, 12) }')
+    commit_date=$(grep -x -E -e "pvegen-commit 1 $time_pattern [0-9a-f]+( uncommitted)?" "$folder/COMMIT.txt" |
+        awk '{ print $3, "commit", substr($4, 1, 12) (NF > 4 ? " with uncommitted changes" : "") }')
     if [ -z "$commit_date" ]; then return 0; fi
     date_notice="Committed on $(format_time "${commit_date%% *}"), ${commit_date#* }. The date is not signed."
 }
@@ -138,7 +138,11 @@ record_bundle_date() {
         return 0
     fi
     if [ -n "$signed_time" ]; then write_date_record "$date_record" "$recorded_date"; fi
-    write_date_record "$commit_record" "${commit_date:-$recorded_date}"
+    # Uncommitted changes are newer than their commit, so their signature has the better date.
+    case ${commit_date:-} in
+        '' | *uncommitted*) write_date_record "$commit_record" "$recorded_date" ;;
+        *) write_date_record "$commit_record" "$commit_date" ;;
+    esac
 }
 
 # write_date_record PATH LINE: replaces a record. This node keeps a copy while /etc/pve lacks the line. A single node

@@ -96,10 +96,10 @@ def test_the_node_keeps_the_date_while_etc_pve_is_unavailable(console: Console) 
     assert console.run(console.dated, EARLIER, "rm -r local node")[0] == 0 and "Warning" in console.output
 
 
-def pack_commit(time: str) -> str:
+def pack_commit(time: str, suffix: str = "") -> str:
     """Returns the commands that give the unpacked bundle this unsigned date."""
     return f"""
-        echo pvegen-commit 1 {time} {"a1" * 20} >office/COMMIT.txt
+        echo pvegen-commit 1 {time} {"a1" * 20} {suffix} >office/COMMIT.txt
         (cd office && sha256sum COMMIT.txt >SHA256SUMS)
     """
 
@@ -119,6 +119,18 @@ def test_an_older_unsigned_bundle_needs_take_back(console: Console) -> None:
     # The file of an earlier bundle may remain in the folder.
     assert run(SIGNED, ": >office/SHA256SUMS") == (0, LATER) and "Warning" in console.output
     assert run(SIGNED, "overrides=' --take-back'") == (0, SIGNED)
+
+
+def test_an_older_bundle_with_uncommitted_changes_is_refused(console: Console) -> None:
+    assert console.run(b"", EARLIER, pack_commit(SIGNED))[0] == 0
+    assert console.run(b"", EARLIER, pack_commit(SIGNED, "uncommitted"))[0] == 0
+    assert console.run(b"", EARLIER, pack_commit(EARLIER, "uncommitted"))[0] == 1
+    assert "with uncommitted changes" in " ".join(console.output.split())
+
+
+def test_signed_uncommitted_changes_supersede_their_commit(console: Console) -> None:
+    assert console.run(console.dated, EARLIER, pack_commit(EARLIER, "uncommitted")) == (0, SIGNED)
+    assert console.run(b"", SIGNED, pack_commit(EARLIER)) == (1, SIGNED)
 
 
 def test_an_unsigned_date_never_blocks_a_signed_bundle(console: Console) -> None:

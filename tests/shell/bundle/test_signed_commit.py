@@ -147,4 +147,8 @@ def test_one_commit_gives_one_archive_with_its_date(repository: Repository, caps
 
     repository.run("echo '# A comment' >>site/cluster.toml")
     capsys.readouterr()
-    assert b"  COMMIT.txt\n" not in pack() and capsys.readouterr().err == ""
+    assert f"pvegen-commit 1 2026-03-01T09:30:00Z {head} uncommitted\n".encode() in pack()
+    assert pack() == pack() and capsys.readouterr().err == ""
+
+    repository.run("git checkout -q --orphan empty")
+    assert b"  COMMIT.txt\n" not in pack()
