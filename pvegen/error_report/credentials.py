@@ -14,7 +14,7 @@ from functools import cache, lru_cache
 from pvegen.describe.diagnostics.unknown_keys import SECRET_KEYS
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.spelling import spell_key
-from pvegen.document.source import Place
+from pvegen.document.source import Path, Place
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
 from pvegen.pve.harmless import load_declaration
 from pvegen.support.passwords import find_passwords, mask_passwords
@@ -53,12 +53,22 @@ def locate_passwords(diagnostics: Iterable[Diagnostic]) -> dict[int, int]:
     """Return, for each line of a value that is reported for a password, the number of characters before that value."""
     starts: dict[int, int] = {}
     for diagnostic in diagnostics:
-        if diagnostic.error_name != "literal_password" or diagnostic.facts["is_in_source"]:
+        path = _find_secret_value(diagnostic)
+        if path is None:
             continue
-        value = diagnostic.source.locate(diagnostic.path)
+        value = diagnostic.source.locate(path)
         starts |= dict.fromkeys(range(value.line + 1, value.end_line + 1), 0)
         starts[value.line] = min(value.column - 1, starts.get(value.line, value.column))
     return starts
+
+
+def _find_secret_value(diagnostic: Diagnostic) -> Path | None:
+    """Return the position of the value that the diagnostic keeps from being published, if the description has it."""
+    if diagnostic.error_name == "literal_password" and not diagnostic.facts["is_in_source"]:
+        return diagnostic.path
+    if diagnostic.error_name == "private_file_is_published" and diagnostic.facts["name"] == "content":
+        return (*diagnostic.path[:-1], "content")
+    return None
 
 
 def hide_credentials(

@@ -89,6 +89,7 @@ class DiffRules(NamedTuple):
     - `find_permission_changes`: returns who gets or loses which role. Its arguments are the old description, the new
       one, and what happens to each deleted object, such as {"user/anna@pve": Fate.REMOVED}.
     - `list_key_uses`: gets a description and the name of a node, and returns the SSH keys with access to that node.
+    - `list_secrets`: gets the old and the new description, and returns the paths of the old texts that must be masked.
     - `data_risks`: the risks that affect stored data. The runbook, which lists a change's manual steps, repeats them.
     """
 
@@ -99,4 +100,5 @@ class DiffRules(NamedTuple):
     only_drops: Callable[[Edit], bool | None] | None = None
     find_permission_changes: Callable[[Description, Description, dict[str, Fate]], list[PermissionChange]] | None = None
     list_key_uses: Callable[[Description, str], list[KeyUse]] = lambda *_: []
+    list_secrets: Callable[[Description, Description], list[Path]] = lambda *_: []
     data_risks: tuple[Risk, ...] = ()

@@ -61,7 +61,7 @@ echo '{make_key("desktop")}' >>/etc/pve/priv/authorized_keys
 
 def _vary_file(path: str, **keys: str) -> list[str]:
     return [
-        format_file(path, content=content, mode=mode, **keys)
+        format_file(path, content=content, mode=mode, secret=False, **keys)
         for content in ("first\n", "second\n", "no final newline")
         for mode in ("0644", "0600")
     ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import stat
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.model.node_scope import select_node_entries
@@ -11,6 +12,7 @@ from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import host_paths
 from pvegen.pve.units import NEEDED_UNITS, SHUTDOWN_UNITS, matches_unit
 from pvegen.tables.files.model import File
+from pvegen.tables.files.readers import find_readers
 from pvegen.tables.files.time_sources import CHRONY_FILE
 
 _FOLLOW_UPS = ("run", "reload", "restart")
@@ -47,6 +49,7 @@ def check_files(context: CheckContext) -> None:
             if is_path_free:
                 _check_login_file(context, here, file)
                 _check_download(context, here, file)
+                _check_private_text(context, here, file)
         _check_reload_and_restart(context, here, file)
         if file.secret and file.mode and file.mode[-1] != "0":
             context.report("secret_accessible_to_all", (*here, "mode"), value=file.mode)
@@ -165,6 +168,19 @@ def _check_download(context: CheckContext, here: Path, file: File) -> None:
         or CHRONY_FILE.fullmatch(file.path)
     ):
         context.report("download_cannot_be_checked", (*here, "url"), underline="key", value=file.path)
+
+
+def _check_private_text(context: CheckContext, here: Path, file: File) -> None:
+    """Check that a text which other users of the node may not read is published only if the entry says so."""
+    has_text = bool(file.data) and not file.lines
+    is_private = file.mode is not None and not int(file.mode, 8) & stat.S_IROTH
+    if not has_text or not is_private or context.is_written((*here, "secret")):
+        return
+    # These programs demand such a mode, whatever the text is.
+    programs = {host_paths.get_validating_program(file.path), *(reader.program for reader in find_readers(file.path))}
+    if programs.isdisjoint({"sudo", "cron"}):
+        key = "source" if file.source else "content"
+        context.report("private_file_is_published", (*here, "mode"), value=file.path, name=key)
 
 
 def _check_nesting(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:

@@ -29,5 +29,5 @@ DECLARATION = Declaration(
     ),
     secrets=Secrets("files", plan.list_file_secrets),
     assess_risk=risks.assess,
-    diff=DiffRules(format_lines=diff.format_lines),
+    diff=DiffRules(format_lines=diff.format_lines, list_secrets=diff.list_secrets),
 )

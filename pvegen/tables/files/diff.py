@@ -1,4 +1,4 @@
-"""Shows the keys of a [[file]] that a reviewer must see although they are no content."""
+"""Shows the keys of a [[file]] that a reviewer must see although they are no content, and names its secrets."""
 
 from __future__ import annotations
 
@@ -6,8 +6,10 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
+from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 from pvegen.tables.files.model import File
+from pvegen.tables.files.template import PLACEHOLDER, get_placeholder_name
 
 
 def format_lines(path: Path, value: Any) -> list[str]:
@@ -16,6 +18,20 @@ def format_lines(path: Path, value: Any) -> list[str]:
         names = [name for name in ("url", "sha256", "link", "absent", "validate", "run") if getattr(value, name)]
         return _format_file_lines(value.lines) + [f"{name} = {_format_value(getattr(value, name))}" for name in names]
     return _format_file_lines(value) if path[::2] == ("file", "lines") else []
+
+
+def list_secrets(old: Description, new: Description) -> list[Path]:
+    """Returns the old texts of the files that have become secret, and the values that were filled into them."""
+    secret_paths = {file.path for file in new.file if file.secret}
+    value_tables: list[Path] = [("values",), *(("node", number, "values") for number in range(len(old.node)))]
+
+    paths: list[Path] = []
+    for number, file in enumerate(old.file):
+        if file.path in secret_paths:
+            paths += [("file", number, key) for key in ("content", "source", "lines")]
+            names = [get_placeholder_name(found) for found in PLACEHOLDER.finditer(file.data)]
+            paths += [(*table, name) for table in value_tables for name in names]
+    return paths
 
 
 def _format_file_lines(lines: Mapping[str, str] | None) -> list[str]:

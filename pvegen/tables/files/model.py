@@ -144,7 +144,8 @@ class File(Table):
     secret: bool = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the content comes from `sh NODE.sh secret file/PATH --data-file FILE`. It can have up to 1 MiB. "
-        "`verify` fails until it has been given, and after a manual edit.",
+        "`verify` fails until it has been given, and after a manual edit. If `mode` keeps other users from reading a "
+        "`content` or `source`, write `secret = false` to publish that text. Sudoers files and cron tables are exempt.",
         applied_to="the file",
         example="true",
         default=False,

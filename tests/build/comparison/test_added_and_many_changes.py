@@ -30,7 +30,7 @@ def test_an_added_account_shows_its_sudo_and_the_fingerprint_of_its_key(tmp_path
 
 
 def test_the_content_of_an_added_file_is_shown_only_as_a_diff(tmp_path: Path) -> None:
-    [change] = compare_texts("", '[[file]]\npath = "/etc/motd"\ncontent = "Hello"\nmode = "0600"\n', tmp_path)
+    [change] = compare_texts("", '[[file]]\npath = "/etc/motd"\ncontent = "Hello"\nmode = "0664"\n', tmp_path)
     assert "+Hello" in change.lines and list(change.values) == ["mode"]
 
 

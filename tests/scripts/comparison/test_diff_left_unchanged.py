@@ -34,7 +34,7 @@ acl = [
     { path = "/", groups = ["admins"], users = ["ben@pam"], roles = ["PVEAuditor"] },
 ]
 notifications.matcher = [{ name = "failures", match_severity = ["error"], target = ["mail-to-root"], comment = "Errors" }]
-file = [{ path = "/etc/motd.d/welcome", content = "Welcome\\n", mode = "0600" }]
+file = [{ path = "/etc/motd.d/welcome", content = "Welcome\\n", mode = "0600", secret = false }]
 sysctl = { "net.ipv4.tcp_fin_timeout" = 30, "net.ipv4.tcp_syn_retries" = 4 }
 service = [{ name = "fstrim.timer", state = "stopped" }]
 firewall.enable = false

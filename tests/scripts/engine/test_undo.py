@@ -15,7 +15,7 @@ from scripts.units.test_services import BASE, UNIT
 pytestmark = pytest.mark.sandbox
 
 CONFIG, OWN_UNIT = "/etc/daemon.conf", "/etc/systemd/system/fan.service"
-CONFIG_ENTRY = f'[[file]]\npath = "{CONFIG}"\ncontent = "new\\n"\nmode = "0640"\nreload = "daemon"\n'
+CONFIG_ENTRY = f'[[file]]\npath = "{CONFIG}"\ncontent = "new\\n"\nmode = "0640"\nsecret = false\nreload = "daemon"\n'
 FAN_ENTRIES = f'[[file]]\npath = "{OWN_UNIT}"\ncontent = """{UNIT}"""\n[[service]]\nname = "fan"\n'
 DAEMON = f"[Service]\nExecReload=/bin/cp {CONFIG} /run/loaded\n"
 EMPTY, ONLY = "/root/empty.sh", ("--only", "files")

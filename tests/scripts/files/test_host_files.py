@@ -145,7 +145,7 @@ def test_a_path_changes_between_file_and_directory_once_its_entries_are_undone(b
 
 
 def test_unsafe_places_and_manual_edits_are_refused(box: Sandbox) -> None:
-    private = format_file("/etc/private.conf", content="a\n", mode="600")
+    private = format_file("/etc/private.conf", content="a\n", mode="600", secret=False)
     install(box, private)
     run(box, "apply").expect(0)
     box.put("/etc/private.conf", "edited-value swordfish\n")

@@ -25,6 +25,7 @@ STEP = '[[step]]\nname = "login"\n'
 SOURCES = {
     "secret.conf": f"[login]\npassword = {SECRET}\n",
     "secret.sh": f'site_password="{SECRET}"\nwant_setting /etc/site.conf a b\n',
+    "unknown.conf": f"backup:{SECRET}\n",
     "uses.sh": 'site_password="$site_word"\nwant_setting /etc/site.conf a b\n',
 }
 TABLES = {
@@ -82,6 +83,61 @@ def test_another_error_in_the_value_does_not_repeat_the_password() -> None:
     assert SECRET not in error_report.render_report([(loaded.source, loaded.diagnostics)])
 
 
+# The password check does not know these forms.
+UNRECOGNIZED = {
+    "content": FILE + f'content = "backup:{SECRET}\\n"\n',
+    "source": FILE + 'source = "unknown.conf"\n',
+    "template": f'[values]\nword = "{SECRET}"\n' + FILE + 'template = true\ncontent = "backup:{{ word }}\\n"\n',
+}
+
+
+def list_codes(folder: Path, tables: str) -> list[str]:
+    return [diagnostic.code for diagnostic in load_description(write_site(folder, HEAD + tables)).diagnostics]
+
+
+@pytest.mark.parametrize("tables", UNRECOGNIZED.values(), ids=UNRECOGNIZED)
+@pytest.mark.parametrize("mode", ["0600", "640", "0750", "0711"])
+def test_private_file_is_published_only_if_its_entry_says_so(tables: str, mode: str, tmp_path: Path) -> None:
+    private = f'{tables}mode = "{mode}"\n'
+    assert list_codes(tmp_path, private) == ["PVE180"]
+    assert load_description(tmp_path / "cluster.toml", as_baseline=True).view is not None
+    assert list_codes(tmp_path, private + "secret = false\n") == []
+    assert list_codes(tmp_path, tables + 'mode = "0604"\n') == []
+
+
+def test_included_file_can_publish_a_private_file(tmp_path: Path) -> None:
+    for declaration, codes in (("", ["PVE180"]), ("secret = false\n", [])):
+        (tmp_path / "files.toml").write_text(UNRECOGNIZED["content"] + 'mode = "0600"\n' + declaration)
+        loaded = load_description(write_site(tmp_path, 'include = ["files.toml"]\n' + HEAD))
+        assert [diagnostic.code for diagnostic in loaded.diagnostics] == codes
+
+
+@pytest.mark.parametrize(
+    ("path", "content"),
+    [
+        ("/etc/sudoers.d/ops", "%ops ALL=(ALL) ALL\n"),
+        ("/etc/cron.d/site", "@daily root true\n"),
+        ("/var/spool/cron/crontabs/root", "@daily true\n"),
+        ("/var/log/site.log", ""),
+    ],
+)
+def test_sudoers_cron_tables_and_empty_files_need_no_declaration(path: str, content: str, tmp_path: Path) -> None:
+    assert list_codes(tmp_path, table("[[file]]", path=path, content=content, mode="0600")) == []
+
+
+def test_published_file_is_still_checked_for_passwords(tmp_path: Path) -> None:
+    assert list_codes(tmp_path, TABLES["content"] + 'mode = "0600"\nsecret = false\n') == ["PVE177"]
+
+
+def test_error_for_a_private_file_does_not_quote_its_text() -> None:
+    entry = f'file = [{{ path = "/etc/site.conf", content = "backup:{SECRET}", mode = "0600" }}]\n'
+    loaded = load_description_text("", entry + HEAD)
+    for form in error_report.FORMATS:
+        report = error_report.render_report([(loaded.source, loaded.diagnostics)], form)
+        assert "PVE180" in report
+        assert SECRET not in report
+
+
 def compare(folder: Path, old: str, new: str, form: str, capsys: pytest.CaptureFixture[str]) -> str:
     old_path, new_path = write_site(folder, old, "old.toml"), write_site(folder, new)
     unused = dict.fromkeys(("dist", "since", "runbook", "snippets", "targets"))
@@ -101,6 +157,23 @@ def test_baseline_with_a_password_is_compared_and_masked(
         review = compare(tmp_path, HEAD + TABLES[name], HEAD + corrected, form, capsys)
         assert SECRET not in review
     assert "***" in json.dumps(json.loads(review)["changes"])
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(
+    "old",
+    [
+        *UNRECOGNIZED.values(),
+        FILE + f'lines = {{ "backup:" = "backup:{SECRET}" }}\n',
+    ],
+    ids=[*UNRECOGNIZED, "lines"],
+)
+def test_review_does_not_show_the_old_text_of_a_file_that_has_become_secret(
+    old: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    for form in ("text", "markdown", "json"):
+        assert SECRET not in compare(tmp_path, HEAD + old, HEAD + FILE + "secret = true\n", form, capsys)
+    assert SECRET in compare(tmp_path, HEAD + old, HEAD + FILE + 'content = "new"\n', "json", capsys)
 
 
 @pytest.mark.not_quick

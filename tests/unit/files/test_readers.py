@@ -46,7 +46,7 @@ def list_codes(tables: str, target: str = "pve-9") -> list[str]:
         ("/etc/logrotate.d/a", {"content": "a", "mode": "0666"}, "PVE265", "mode", "0644"),
         ("/etc/cron.daily/a", {"content": SCRIPT}, "PVE265", "mode", "0755"),
         ("/etc/cron.daily/a", {"secret": True}, "PVE265", "mode", "0700"),
-        ("/etc/network/if-up.d/a", {"content": SCRIPT, "mode": "0640"}, "PVE265", "mode", "0750"),
+        ("/etc/network/if-up.d/a", {"content": SCRIPT, "mode": "0640", "secret": False}, "PVE265", "mode", "0750"),
         ("/var/spool/cron/crontabs/root", {"content": "@daily true\n"}, "PVE265", "mode", "0600"),
         ("/var/spool/cron/crontabs/anna", {"content": "@daily true\n", "mode": "0600"}, "PVE266", "owner", "anna"),
         ("/etc/cron.d/a", {"content": JOB, "owner": "anna"}, "PVE266", "owner", "root"),
