@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6261d37cd62b83365c360bc7e57f92212251d0452a9a706d917abe8341bb5631'
+digest='0f973e46e0d8b9da1f3fd29c33b5608ed3a07c4aaaad36344aeb53b70890de0e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -933,7 +933,7 @@ carries_dead_corosync_link() {
 # That node is the $maker. $makes is "yes" if this run applies the step; other runs only compare. $described collects
 # the names of the step's objects. The current object is $thing, and $thing_lacks is its diff. After change_thing,
 # $thing_ran is the command as text, and $thing_had the diff before it.
-# CHAPTER cluster 5f31c130def84cf445cf29a02bd4cea5536f9feb61e993860cd4838015babfc2
+# CHAPTER cluster 616dbb1556d87698d96bdd7c68ffa0881ed26f258584bf47bfeda0fd34043bec
 
 built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
 built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
@@ -1004,6 +1004,12 @@ defer_for_upgrade() {
         point ok "$1" 'SKIP an upgrade is under way; the first apply after it handles this difference'
         deferred_changes=$((deferred_changes + 1))
     fi
+}
+
+# is_judged_here: returns whether this run changes the step's objects or verifies them, and does not skip them.
+is_judged_here() {
+    if is_step_deferred; then return 1; fi
+    [ -n "$makes" ] || [ "$call" = verify ]
 }
 
 # is_made_here: returns whether this run handles a difference in $thing, and otherwise reports it as skipped. verify
@@ -1539,7 +1545,7 @@ need_name_servers() {
 #   remove      it can be removed              unplanned   it could be, but the plan of this run lacks it
 #   leaving     Proxmox VE is removing it      waits       other objects must be created or removed first
 # Any other verdict names an obstacle that needs a manual step, such as in-use. $removal_cause has the details.
-# CHAPTER exclusive ecc70110c59616e0b2fa1c08b6690c7760ea6c7c02311bc4ce16c5aa1189e019
+# CHAPTER exclusive 5aaef3c31802a07dcc4989757564fc3219d5a67704aea92a0e77c8985a70a1b8
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
 # history of applied scripts keeps an older script from removing what a newer one has added.
@@ -1673,33 +1679,36 @@ report_removal() {
     elif [ "$removal_verdict" = remove ]; then
         warn_of_lost_recipient "$removal_name" "$removal_targets"
         request_removal
+    elif [ "$removal_verdict" = unplanned ] || [ "$removal_verdict" = waits ]; then
+        report_waiting_removal "$removal_name" "$removal_todo" --fault "exclusive.undescribed|thing=$removal_name" "$removal_name is not in the description" \
+            diff "$removal_options$removal_effects" help "$removal_help"
     elif [ "$removal_verdict" = in-use ]; then
         report_task --fault "exclusive.in_use|thing=$removal_name" "$removal_name is not in the description, but it cannot be removed because it is used by: $removal_cause" \
-            "$removal_todo"
+            "TODO by hand: $removal_todo"
         detail help "Move or remove what uses it first. To keep $removal_name, describe it or add it to except in [exclusive]."
     else
-        note "id: exclusive.undescribed|thing=$removal_name"
-        point 'not ok' "$removal_name" "$removal_todo"
+        report_task --fault "exclusive.undescribed|thing=$removal_name" "$removal_name" "TODO by hand: $removal_todo"
         detail diff "$removal_options$removal_effects" help "$removal_help"
     fi
 }
 
-# explain_removal: sets $removal_todo and $removal_help for the current object. Programs recognize "TODO by plan".
+# explain_removal: sets $removal_todo and $removal_help for the current object.
 explain_removal() {
-    # $1 says how the object gets removed, and $2 is the task.
     case $removal_verdict in
-        in-use) set -- hand "remove it when it is no longer used by: $removal_cause" ;;
-        ha-replica) set -- hand "remove it manually together with its replica, which an HA failover would otherwise start: pvesr delete ${removal_name#*/} (add --force if the target node is permanently dead)" ;;
-        irreplaceable) set -- hand "remove it manually, after you have saved what Proxmox VE deletes with it: $removal_cause" ;;
-        orphan) set -- hand "delete it from /etc/pve/user.cfg manually, because $removal_cause does not exist" ;;
-        unrecognized) set -- hand 'remove it manually, because its guest has no UUID or MAC address to show that it is the one that was described' ;;
-        unknown) set -- hand 'remove it manually, because pvegen does not know how to remove an object of this name or type safely' ;;
-        waits) set -- plan "remove it with a later plan, because it waits for: $removal_cause" ;;
-        *) set -- plan 'remove' ;;
+        in-use) removal_todo="remove it when it is no longer used by: $removal_cause" ;;
+        ha-replica) removal_todo="remove it manually together with its replica, which an HA failover would otherwise start: pvesr delete ${removal_name#*/} (add --force if the target node is permanently dead)" ;;
+        irreplaceable) removal_todo="remove it manually, after you have saved what Proxmox VE deletes with it: $removal_cause" ;;
+        orphan) removal_todo="delete it from /etc/pve/user.cfg manually, because $removal_cause does not exist" ;;
+        unrecognized) removal_todo='remove it manually, because its guest has no UUID or MAC address to show that it is the one that was described' ;;
+        unknown) removal_todo='remove it manually, because pvegen does not know how to remove an object of this name or type safely' ;;
+        waits) removal_todo="remove it with a later plan, because it waits for: $removal_cause" ;;
+        *) removal_todo='remove' ;;
     esac
-    removal_todo="TODO by $1: $2"
-    case $removal_verdict in remove | unplanned) set -- plan "remove it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE" ;; esac
-    removal_help="To keep it, describe it or add it to except in [exclusive]. Otherwise $2"
+    case $removal_verdict in
+        remove | unplanned) removal_method="remove it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE" ;;
+        *) removal_method=$removal_todo ;;
+    esac
+    removal_help="To keep it, describe it or add it to except in [exclusive]. Otherwise $removal_method"
 }
 
 # for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
@@ -3800,7 +3809,7 @@ is_api_port_rejected() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects b53859e382bb1675dda29ab43e2e37e1ea1f1b8bb185f62bb7627bed2dd65248
+# CHAPTER objects 040cce29b319e8e8499522ee8af918c673fa4ed5a314eace051bf4d0ee9f185f
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -4573,7 +4582,7 @@ adding_resets() {
 # reconcile_with_resets WORD...: calls reconcile_thing with $pending_resets, or leaves those to a plan.
 reconcile_with_resets() {
     reset_names=$(printf '%s\n' "${pending_resets# }" | sed 's/=[^ ]*//g; s/ /,/g')
-    if is_reset_withheld; then
+    if is_judged_here && ! has_consent "${removed_part:-$thing/$reset_names}"; then
         report_withheld_resets
         for withheld_reset in $pending_resets; do
             object_keys="$object_keys$thing ${withheld_reset%%=*}$line_break"
@@ -4593,23 +4602,13 @@ reconcile_with_resets() {
     fi
 }
 
-# is_reset_withheld: returns whether this run must report the resets, and neither make nor plan them.
-is_reset_withheld() {
-    if is_step_deferred; then return 1; fi
-    is_verifying || { [ -n "$makes" ] && ! uses_plan; }
-}
-
-# report_withheld_resets: reports the resets that wait for a plan. Programs recognize "TODO by plan".
+# report_withheld_resets: reports the resets that wait for a plan.
 report_withheld_resets() {
     if [ -n "${secret:-}" ]; then return 0; fi
     adding_resets "$pending_resets" thing_is
-    if is_verifying; then
-        failed --fault "thing.not_reset|thing=$thing|options=$reset_names" "$thing still has the value of a deleted key: $reset_names"
-    else
-        note "id: thing.not_reset|thing=$thing|options=$reset_names"
-        point 'not ok' "$thing/$reset_names" "TODO by plan: "'return the deleted key to its default'
-    fi
-    detail diff "$thing_lacks" help "To keep the value, describe it again. Otherwise reset it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE"
+    report_waiting_removal "$thing/$reset_names" 'return the deleted key to its default' \
+        --fault "thing.not_reset|thing=$thing|options=$reset_names" "$thing still has the value of a deleted key: $reset_names" \
+        diff "$thing_lacks" help "To keep the value, describe it again. Otherwise reset it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE"
 }
 
 # --- Reading the options of cluster objects from /etc/pve, in one spelling for all versions of Proxmox VE
@@ -5845,7 +5844,7 @@ record_san_paths() {
 # also activates any pending interfaces.new, and does not report its result.
 # $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
 # $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
-# CHAPTER sdn d09b9e3bf63351d3118991e2abf8910e2fb68b8459b0cc47c189b1164ccd64fb
+# CHAPTER sdn d41e776f854ec5c37cf0469b7e2549722890562ed6e65c39916d489f4cecffa7
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
@@ -6043,14 +6042,14 @@ END { print_changes() }
 # find_sdn_changes: sets $sdn_changes, and $sdn_drafts to the drafts' names.
 find_sdn_changes() {
     sdn_changes=$(list_changed_sdn_objects && list_other_changed_sdn_files)
-    if ! are_own_sdn_objects_known; then sdn_changes=$(printf '%s\n' "$sdn_changes" | sed 's/^draft/own/'); fi
     sdn_drafts=$(printf '%s\n' "$sdn_changes" | sed -n 's/^draft //p' | sort | paste -s -d ' ' -)
 }
 
-# are_own_sdn_objects_known: fails in a custom step, and if the site has replaced the step "sdn".
-are_own_sdn_objects_known() {
-    case $step in site-*) return 1 ;; esac
-    [ -n "${described_sdn:-}" ] || ! is_word sdn "$step_names"
+# is_custom_sdn: returns whether a custom step changes the SDN, or replaces the step "sdn". Its changes look like
+# drafts, so their activation needs consent.
+is_custom_sdn() {
+    case $step in site-*) return 0 ;; esac
+    [ -z "${described_sdn:-}" ] && is_word sdn "$step_names"
 }
 
 # list_changed_sdn_objects: prints the lines of $sdn_changes for controllers, zones, VNets and subnets.
@@ -6087,6 +6086,7 @@ list_other_changed_sdn_files() {
 # just listed. Call find_sdn_changes first.
 is_sdn_pending() {
     case $line_break$sdn_changes in *"${line_break}own "*) return 0 ;; esac
+    if [ -n "$sdn_drafts" ] && is_custom_sdn; then return 0; fi
     [ "$call" = check ] && printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "point" && TapStep == "sdn" && !TapIsOk && TapText !~ /^sdn\/(ipams|dns)[.]/ { found = 1 }
         END { exit !found }'
@@ -6095,8 +6095,9 @@ is_sdn_pending() {
 # has_planned_sdn_changes: returns whether the plan changes or removes an object that needs the activation.
 has_planned_sdn_changes() {
     filter_recorded_changes
-    printf '%s\n' "$planned_changes" 2>/dev/null |
-        grep -q -E -e '^change (sdn|exclusive) [a-z]+ sdn/(controllers|zones|vnets|subnets)[.]'
+    sdn_change_pattern='(sdn|exclusive) [a-z]+ sdn/(controllers|zones|vnets|subnets)[.]'
+    if is_custom_sdn; then sdn_change_pattern="(sdn|$step) |$sdn_change_pattern"; fi
+    printf '%s\n' "$planned_changes" 2>/dev/null | grep -q -E -e "^change ($sdn_change_pattern)"
 }
 
 # note_sdn_drafts: names the drafts, unless an activation will.
@@ -6105,34 +6106,35 @@ note_sdn_drafts() {
     note "also: ""SDN changes that are not from the description stay pending: $sdn_drafts"
 }
 
-# can_activate_drafts: fails if there are drafts but no plan, and reports that. Programs recognize "TODO by plan".
+# can_activate_drafts: fails if there are drafts and no consent, and reports that.
 can_activate_drafts() {
-    if [ -z "$sdn_drafts" ] || uses_plan; then return 0; fi
-    drafts_advice="Ask their author to apply or revert them in Datacenter > SDN. To activate them all, confirm that on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE"
-    if is_verifying; then
-        failed --fault 'sdn.drafts_withheld' 'the described SDN is not active, because other changes are pending too' found "$sdn_drafts" help "$drafts_advice"
-    else
-        note 'id: sdn.drafts_withheld'
-        point 'not ok' sdn/draft-status "TODO by plan: ""activates these pending changes too, which are not from the description: $sdn_drafts"
-        detail help "$drafts_advice"
-    fi
-    return 1
+    if [ -z "$sdn_drafts" ]; then return 0; fi
+    request_consent sdn/draft-status "activates these pending changes too, which are not from the description: $sdn_drafts" --fault 'sdn.drafts_withheld' 'the described SDN is not active, because other changes are pending too' \
+        found "$sdn_drafts" help "Ask their author to apply or revert them in Datacenter > SDN. To activate them all, confirm that on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE"
 }
 
 # activate_sdn: handles the activation on all nodes. With drafts it is a removal. That lists them, so a plan covers no
 # later one, but stays valid if they are withdrawn.
 activate_sdn() {
     thing_lacks=$(for sdn_draft in $sdn_drafts; do printf '+%s\n' "$sdn_draft"; done)
-    case ${sdn_drafts:+drafts}:${approved_plan:-} in
-        drafts:* | *"${line_break}change $step removal sdn/draft-status$line_break"*)
-            removed_part=sdn/draft-status removal_effect="activates these pending changes too, which are not from the description: $sdn_drafts"
-            irreversible change_thing pvesh set /cluster/sdn
-            set -- "$?"
-            removed_part=''
-            return "$1"
-            ;;
-    esac
-    change_thing pvesh set /cluster/sdn
+    if is_custom_sdn; then
+        # No plan can name what the step has yet to create. Other drafts were compared before the run's first change.
+        if is_applying; then thing_lacks=''; fi
+        activate_sdn_drafts "activates the changes of the custom step, and all that are pending already: ${sdn_drafts:--}"
+    elif [ -n "$sdn_drafts" ] || is_planned_removal sdn/draft-status; then
+        activate_sdn_drafts "activates these pending changes too, which are not from the description: $sdn_drafts"
+    else
+        change_thing pvesh set /cluster/sdn
+    fi
+}
+
+# activate_sdn_drafts EFFECT: handles the activation as a removal.
+activate_sdn_drafts() {
+    removed_part=sdn/draft-status removal_effect=$1
+    irreversible change_thing pvesh set /cluster/sdn
+    activation_status=$?
+    removed_part=''
+    return "$activation_status"
 }
 
 # ---------------------------------------------------------------------------
@@ -7711,7 +7713,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 4665b9c914430c214164d6fbc5b51e9702b1551254e77e1e9a8ecfc60126207a
+# RUNTIME 0.16.0 etcnet 047b24980c9b3ce17a23ae907f9d48761db7cd67f1ccadf4477aedffbbb052fb
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11933,6 +11935,57 @@ compare_with_plan() {
                     if ((line[i] ~ /^.(before |after |@@ )/) == is_late && line[i] !~ /^.before value /)
                         print "#" number, line[i]
         }'
+}
+
+# --- Consent. A change that deletes something is a removal, and only a confirmed plan makes it.
+#
+# The plan has such a change as "change STEP removal NAME". A run without consent reports it as "TODO by plan", which
+# the workstation and the console recognize, and goes on with its other changes.
+
+# request_consent NAME TASK --fault ID TEXT [KEY TEXT]...: returns whether this run may make or plan the removal NAME.
+# If not, it reports that the removal waits; see report_waiting_removal.
+request_consent() {
+    if has_consent "$1"; then return 0; fi
+    report_waiting_removal "$@"
+    return 1
+}
+
+# has_consent NAME: returns whether this run only plans the removal, or follows a plan that has it.
+has_consent() {
+    is_making_plan || is_planned_removal "$1"
+}
+
+# is_planned_removal NAME: returns whether the plan of --plan has this removal in the current step.
+is_planned_removal() {
+    if ! is_following_plan || [ "$call" = verify ]; then return 1; fi
+    case $line_break${approved_plan:-}$line_break in
+        *"${line_break}change $step removal $1$line_break"*) return 0 ;;
+    esac
+    return 1
+}
+
+# report_waiting_removal NAME TASK --fault ID TEXT [KEY TEXT]...: fails verify with TEXT. Other runs report TASK as
+# left to a plan. Both show the details, but a leading "found" only verify, because TASK says the same.
+report_waiting_removal() {
+    waiting_name=$1 waiting_task=$2 waiting_id=$4
+    shift 2
+    if [ "$call" = verify ]; then
+        failed "$@"
+    else
+        shift 3
+        if [ "${1:-}" = found ]; then shift 2; fi
+        report_task --fault "$waiting_id" "$waiting_name" "TODO by plan: $waiting_task"
+        detail "$@"
+    fi
+}
+
+# report_undescribed_object NAME NODE [KEY TEXT]...: reports an object that stays until NODE applies a plan.
+report_undescribed_object() {
+    undescribed_name=$1 undescribed_removal="remove it on $2: sh $2.sh plan FILE; sh $2.sh apply --plan FILE"
+    shift 2
+    report_waiting_removal "$undescribed_name" 'remove' \
+        --fault "exclusive.undescribed|thing=$undescribed_name" "$undescribed_name is not in the description" \
+        "$@" help "To keep it, describe it or add it to except in [exclusive]. Otherwise $undescribed_removal"
 }
 
 # --- What a change means. Only a saved plan has these marks, so they reach neither TAP nor the comparison with a plan

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2c1487d35321863738adcfb333911696feb1a2eda239ff4260f2bbb4c1086e65'
+digest='2bdf2acfb3d4db7428089fba551b448030e372b59b59c893ed0a6d4f8df94ef2'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5883,7 +5883,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 4665b9c914430c214164d6fbc5b51e9702b1551254e77e1e9a8ecfc60126207a
+# RUNTIME 0.16.0 etcnet 047b24980c9b3ce17a23ae907f9d48761db7cd67f1ccadf4477aedffbbb052fb
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -10105,6 +10105,57 @@ compare_with_plan() {
                     if ((line[i] ~ /^.(before |after |@@ )/) == is_late && line[i] !~ /^.before value /)
                         print "#" number, line[i]
         }'
+}
+
+# --- Consent. A change that deletes something is a removal, and only a confirmed plan makes it.
+#
+# The plan has such a change as "change STEP removal NAME". A run without consent reports it as "TODO by plan", which
+# the workstation and the console recognize, and goes on with its other changes.
+
+# request_consent NAME TASK --fault ID TEXT [KEY TEXT]...: returns whether this run may make or plan the removal NAME.
+# If not, it reports that the removal waits; see report_waiting_removal.
+request_consent() {
+    if has_consent "$1"; then return 0; fi
+    report_waiting_removal "$@"
+    return 1
+}
+
+# has_consent NAME: returns whether this run only plans the removal, or follows a plan that has it.
+has_consent() {
+    is_making_plan || is_planned_removal "$1"
+}
+
+# is_planned_removal NAME: returns whether the plan of --plan has this removal in the current step.
+is_planned_removal() {
+    if ! is_following_plan || [ "$call" = verify ]; then return 1; fi
+    case $line_break${approved_plan:-}$line_break in
+        *"${line_break}change $step removal $1$line_break"*) return 0 ;;
+    esac
+    return 1
+}
+
+# report_waiting_removal NAME TASK --fault ID TEXT [KEY TEXT]...: fails verify with TEXT. Other runs report TASK as
+# left to a plan. Both show the details, but a leading "found" only verify, because TASK says the same.
+report_waiting_removal() {
+    waiting_name=$1 waiting_task=$2 waiting_id=$4
+    shift 2
+    if [ "$call" = verify ]; then
+        failed "$@"
+    else
+        shift 3
+        if [ "${1:-}" = found ]; then shift 2; fi
+        report_task --fault "$waiting_id" "$waiting_name" "TODO by plan: $waiting_task"
+        detail "$@"
+    fi
+}
+
+# report_undescribed_object NAME NODE [KEY TEXT]...: reports an object that stays until NODE applies a plan.
+report_undescribed_object() {
+    undescribed_name=$1 undescribed_removal="remove it on $2: sh $2.sh plan FILE; sh $2.sh apply --plan FILE"
+    shift 2
+    report_waiting_removal "$undescribed_name" 'remove' \
+        --fault "exclusive.undescribed|thing=$undescribed_name" "$undescribed_name is not in the description" \
+        "$@" help "To keep it, describe it or add it to except in [exclusive]. Otherwise $undescribed_removal"
 }
 
 # --- What a change means. Only a saved plan has these marks, so they reach neither TAP nor the comparison with a plan

@@ -10,14 +10,14 @@ awk_sdn_changes={{ awk("collections/sdn_changes") }}
 # find_sdn_changes: sets $sdn_changes, and $sdn_drafts to the drafts' names.
 find_sdn_changes() {
     sdn_changes=$(list_changed_sdn_objects && list_other_changed_sdn_files)
-    if ! are_own_sdn_objects_known; then sdn_changes=$(printf '%s\n' "$sdn_changes" | sed 's/^draft/own/'); fi
     sdn_drafts=$(printf '%s\n' "$sdn_changes" | sed -n 's/^draft //p' | sort | paste -s -d ' ' -)
 }
 
-# are_own_sdn_objects_known: fails in a custom step, and if the site has replaced the step "sdn".
-are_own_sdn_objects_known() {
-    case $step in site-*) return 1 ;; esac
-    [ -n "${described_sdn:-}" ] || ! is_word sdn "$step_names"
+# is_custom_sdn: returns whether a custom step changes the SDN, or replaces the step "sdn". Its changes look like
+# drafts, so their activation needs consent.
+is_custom_sdn() {
+    case $step in site-*) return 0 ;; esac
+    [ -z "${described_sdn:-}" ] && is_word sdn "$step_names"
 }
 
 # list_changed_sdn_objects: prints the lines of $sdn_changes for controllers, zones, VNets and subnets.
@@ -54,6 +54,7 @@ list_other_changed_sdn_files() {
 # just listed. Call find_sdn_changes first.
 is_sdn_pending() {
     case $line_break$sdn_changes in *"${line_break}own "*) return 0 ;; esac
+    if [ -n "$sdn_drafts" ] && is_custom_sdn; then return 0; fi
     [ "$call" = check ] && printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "point" && TapStep == "sdn" && !TapIsOk && TapText !~ /^sdn\/(ipams|dns)[.]/ { found = 1 }
         END { exit !found }'
@@ -62,8 +63,9 @@ is_sdn_pending() {
 # has_planned_sdn_changes: returns whether the plan changes or removes an object that needs the activation.
 has_planned_sdn_changes() {
     filter_recorded_changes
-    printf '%s\n' "$planned_changes" 2>/dev/null |
-        grep -q -E -e '^change (sdn|exclusive) [a-z]+ sdn/(controllers|zones|vnets|subnets)[.]'
+    sdn_change_pattern='(sdn|exclusive) [a-z]+ sdn/(controllers|zones|vnets|subnets)[.]'
+    if is_custom_sdn; then sdn_change_pattern="(sdn|$step) |$sdn_change_pattern"; fi
+    printf '%s\n' "$planned_changes" 2>/dev/null | grep -q -E -e "^change ($sdn_change_pattern)"
 }
 
 # note_sdn_drafts: names the drafts, unless an activation will.
@@ -72,32 +74,33 @@ note_sdn_drafts() {
     note "also: "{{ m("sdn.drafts", names=v("$sdn_drafts")) }}
 }
 
-# can_activate_drafts: fails if there are drafts but no plan, and reports that. Programs recognize "TODO by plan".
+# can_activate_drafts: fails if there are drafts and no consent, and reports that.
 can_activate_drafts() {
-    if [ -z "$sdn_drafts" ] || uses_plan; then return 0; fi
-    drafts_advice={{ m("sdn.drafts_withheld_do", maker=v("$maker")) }}
-    if is_verifying; then
-        failed {{ fault("sdn.drafts_withheld") }} found "$sdn_drafts" help "$drafts_advice"
-    else
-        note 'id: sdn.drafts_withheld'
-        point 'not ok' sdn/draft-status "TODO by plan: "{{ m("sdn.drafts_activated", names=v("$sdn_drafts")) }}
-        detail help "$drafts_advice"
-    fi
-    return 1
+    if [ -z "$sdn_drafts" ]; then return 0; fi
+    request_consent sdn/draft-status {{ m("sdn.drafts_activated", names=v("$sdn_drafts")) }} {{ fault("sdn.drafts_withheld") }} \
+        found "$sdn_drafts" help {{ m("sdn.drafts_withheld_do", maker=v("$maker")) }}
 }
 
 # activate_sdn: handles the activation on all nodes. With drafts it is a removal. That lists them, so a plan covers no
 # later one, but stays valid if they are withdrawn.
 activate_sdn() {
     thing_lacks=$(for sdn_draft in $sdn_drafts; do printf '+%s\n' "$sdn_draft"; done)
-    case ${sdn_drafts:+drafts}:${approved_plan:-} in
-        drafts:* | *"${line_break}change $step removal sdn/draft-status$line_break"*)
-            removed_part=sdn/draft-status removal_effect={{ m("sdn.drafts_activated", names=v("$sdn_drafts")) }}
-            irreversible change_thing pvesh set /cluster/sdn
-            set -- "$?"
-            removed_part=''
-            return "$1"
-            ;;
-    esac
-    change_thing pvesh set /cluster/sdn
+    if is_custom_sdn; then
+        # No plan can name what the step has yet to create. Other drafts were compared before the run's first change.
+        if is_applying; then thing_lacks=''; fi
+        activate_sdn_drafts {{ m("sdn.custom_activated", names=v("${sdn_drafts:--}")) }}
+    elif [ -n "$sdn_drafts" ] || is_planned_removal sdn/draft-status; then
+        activate_sdn_drafts {{ m("sdn.drafts_activated", names=v("$sdn_drafts")) }}
+    else
+        change_thing pvesh set /cluster/sdn
+    fi
+}
+
+# activate_sdn_drafts EFFECT: handles the activation as a removal.
+activate_sdn_drafts() {
+    removed_part=sdn/draft-status removal_effect=$1
+    irreversible change_thing pvesh set /cluster/sdn
+    activation_status=$?
+    removed_part=''
+    return "$activation_status"
 }

@@ -2,7 +2,7 @@
 # $copy_keep is the described number. Until a plan has approved the removal, the earlier, higher number is in effect.
 {!# A copy is an encrypted archive of /etc/pve in $copy_folder, with a name like 2026-01-31T020000Z_1a2b3c4d.copy.
     The second part is the random ID of this installation of the node. $state_dir/newest.sh is the last applied
-    script, and $approved_plan the text of the plan that --plan names. #!}
+    script. #!}
 
 # record_build calls this before it replaces the last applied script.
 copy_limit_keeper='keep_copy_limit'
@@ -51,24 +51,11 @@ want_copy_limit() {
 # request_copy_removal NAME COUNT: handles the copies beyond the described number. Only a plan removes them.
 request_copy_removal() {
     copy_removal={{ m("copy.remove", count=v("$2"), keep=v("$copy_keep")) }}
-    copy_removal_advice={{ m("copy.remove_do", limit=v("$earlier_limit"), again=v("$again")) }}
-    if [ "$call" = verify ]; then
-        failed {{ fault("copy.surplus", keep=v("$copy_keep"), count=v("$2"), not_in_id="count") }} help "$copy_removal_advice"
-    elif may_remove_copies; then
+    if is_checking || request_consent "$1" "$copy_removal" \
+        {{ fault("copy.surplus", keep=v("$copy_keep"), count=v("$2"), not_in_id="count") }} \
+        help {{ m("copy.remove_do", limit=v("$earlier_limit"), again=v("$again")) }}; then
         irreversible differs "$1" "$copy_removal" '' lower_copy_limit "$1"
-    else
-        point 'not ok' "$1" "TODO by plan: $copy_removal"
-        detail help "$copy_removal_advice"
     fi
-}
-
-# may_remove_copies: returns whether this run follows a plan with the removal, or only lists the changes.
-may_remove_copies() {
-    if is_following_plan; then
-        case $approved_plan in *"${line_break}change copy removal "*) return 0 ;; esac
-        return 1
-    fi
-    [ "$call" = check ]
 }
 
 # describe_lower_copy_limit NAME: describes the removal, for a plan. The count is not compared, because the timer may

@@ -142,33 +142,36 @@ report_removal() {
     elif [ "$removal_verdict" = remove ]; then
         warn_of_lost_recipient "$removal_name" "$removal_targets"
         request_removal
+    elif [ "$removal_verdict" = unplanned ] || [ "$removal_verdict" = waits ]; then
+        report_waiting_removal "$removal_name" "$removal_todo" {{ fault("exclusive.undescribed", thing=v("$removal_name")) }} \
+            diff "$removal_options$removal_effects" help "$removal_help"
     elif [ "$removal_verdict" = in-use ]; then
         report_task {{ fault("exclusive.in_use", thing=v("$removal_name"), users=v("$removal_cause"), not_in_id="users") }} \
-            "$removal_todo"
+            "TODO by hand: $removal_todo"
         detail help {{ m("exclusive.in_use_do", thing=v("$removal_name")) }}
     else
-        note "id: exclusive.undescribed|thing=$removal_name"
-        point 'not ok' "$removal_name" "$removal_todo"
+        report_task --fault "exclusive.undescribed|thing=$removal_name" "$removal_name" "TODO by hand: $removal_todo"
         detail diff "$removal_options$removal_effects" help "$removal_help"
     fi
 }
 
-# explain_removal: sets $removal_todo and $removal_help for the current object. Programs recognize "TODO by plan".
+# explain_removal: sets $removal_todo and $removal_help for the current object.
 explain_removal() {
-    # $1 says how the object gets removed, and $2 is the task.
     case $removal_verdict in
-        in-use) set -- hand {{ m("exclusive.used_by", users=v("$removal_cause")) }} ;;
-        ha-replica) set -- hand {{ m("exclusive.ha_replica", job=v("${removal_name#*/}")) }} ;;
-        irreplaceable) set -- hand {{ m("exclusive.irreplaceable", paths=v("$removal_cause")) }} ;;
-        orphan) set -- hand {{ m("exclusive.orphan", owner=v("$removal_cause")) }} ;;
-        unrecognized) set -- hand {{ m("exclusive.unrecognized") }} ;;
-        unknown) set -- hand {{ m("exclusive.unknown") }} ;;
-        waits) set -- plan {{ m("exclusive.waits", others=v("$removal_cause")) }} ;;
-        *) set -- plan {{ m("exclusive.remove") }} ;;
+        in-use) removal_todo={{ m("exclusive.used_by", users=v("$removal_cause")) }} ;;
+        ha-replica) removal_todo={{ m("exclusive.ha_replica", job=v("${removal_name#*/}")) }} ;;
+        irreplaceable) removal_todo={{ m("exclusive.irreplaceable", paths=v("$removal_cause")) }} ;;
+        orphan) removal_todo={{ m("exclusive.orphan", owner=v("$removal_cause")) }} ;;
+        unrecognized) removal_todo={{ m("exclusive.unrecognized") }} ;;
+        unknown) removal_todo={{ m("exclusive.unknown") }} ;;
+        waits) removal_todo={{ m("exclusive.waits", others=v("$removal_cause")) }} ;;
+        *) removal_todo={{ m("exclusive.remove") }} ;;
     esac
-    removal_todo="TODO by $1: $2"
-    case $removal_verdict in remove | unplanned) set -- plan {{ m("exclusive.by_plan", maker=v("$maker")) }} ;; esac
-    removal_help={{ m("exclusive.undescribed_do", removal=v("$2")) }}
+    case $removal_verdict in
+        remove | unplanned) removal_method={{ m("exclusive.by_plan", maker=v("$maker")) }} ;;
+        *) removal_method=$removal_todo ;;
+    esac
+    removal_help={{ m("exclusive.undescribed_do", removal=v("$removal_method")) }}
 }
 
 # for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.

@@ -133,9 +133,7 @@ remove_by_plan() {
 
 # is_own_removal NAME NODE: returns whether the removal is a change of this run. check lists it; apply needs a plan.
 is_own_removal() {
-    if [ "$call" = verify ] || [ "$node" != "$2" ]; then return 1; fi
-    if [ "$call" = check ]; then return 0; fi
-    is_following_plan && printf '%s\n' "$approved_plan" 2>/dev/null | grep -q -x -F -e "change $step removal $1"
+    [ "$node" = "$2" ] && { [ "$call" = check ] || has_consent "$1"; }
 }
 
 # report_undescribed_access NAME DIFF NODE: reports an object that stays until NODE applies a plan with its removal.
@@ -145,14 +143,8 @@ report_undescribed_access() {
         others_changes=$((others_changes + 1))
         return 0
     fi
-    removed_by={{ m("exclusive.by_plan", maker=v("$3")) }}
     note_access "${1%% *}"
-    if [ "$call" = verify ]; then
-        failed {{ fault("exclusive.undescribed", thing=v("$1")) }} diff "$2" help {{ m("exclusive.undescribed_do", removal=v("$removed_by")) }}
-    else
-        point 'not ok' "$1" "TODO by plan: "{{ m("exclusive.remove") }}
-        detail diff "$2" help {{ m("exclusive.undescribed_do", removal=v("$removed_by")) }}
-    fi
+    report_undescribed_object "$1" "$3" diff "$2"
 }
 
 # describe_remove_access NAME FUNCTION...: describes the removal, for a plan.

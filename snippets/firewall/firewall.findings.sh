@@ -27,16 +27,13 @@ report_firewall_findings() {
 # report_firewall_removal NAME: reports an object that only a plan of the first node removes.
 report_firewall_removal() {
     if defer_for_upgrade "$1"; then return 0; fi
-    firewall_removal_advice={{ m("exclusive.by_plan", maker=v("$maker")) }}
-    if [ "$call" = verify ]; then
-        failed {{ fault("exclusive.undescribed", thing=v("$1")) }} help {{ m("exclusive.undescribed_do", removal=v("$firewall_removal_advice")) }}
-    elif [ "$node" != "$maker" ]; then
+    if [ "$call" != verify ] && [ "$node" != "$maker" ]; then
         point ok "$1" {{ m("exclusive.of_other", maker=v("$maker")) }}
         others_changes=$((others_changes + 1))
     elif [ "$call" = check ]; then
         request_firewall_removal "$1"
     else
-        point 'not ok' "$1" "TODO by plan: "{{ m("exclusive.remove") }}
+        report_undescribed_object "$1" "$maker"
     fi
 }
 

@@ -3,15 +3,13 @@
 # retention then prunes the backups that the further guests have on its storage.
 # $makes is set in the script that changes the jobs. With $removed_part, a plan lists the change as a removal.
 # CHAPTER backup-all-guests {{ digest }}
-{!# want_job creates or updates a job with the options WORD..., each KEY=VALUE or unset:KEY. is_step_deferred returns
-    whether changes wait for the end of an upgrade. #!}
+{!# want_job creates or updates a job with the options WORD..., each KEY=VALUE or unset:KEY. #!}
 
 # want_job_for_all_guests ID WORD...: like want_job, and ensures that the job has no list of guests and no pool.
 want_job_for_all_guests() {
     if [ "$phase" = need ] || ! in_its_cluster '' || ! has_guest_selection "job/$1"; then
         want_job "$@"
-    elif is_widening_withheld; then
-        report_guest_selection "$1"
+    elif is_judged_here && ! request_widening "$1"; then
         want_job_without_exclusions "$@"
     else
         if [ -n "$makes" ]; then note_warning {{ m("backup.widening", id=v("$1")) }}; fi
@@ -29,22 +27,11 @@ has_guest_selection() {
     value_of "$1" type
 }
 
-# is_widening_withheld: returns whether this run must report a job's selection, and neither change it nor plan to.
-is_widening_withheld() {
-    if is_step_deferred; then return 1; fi
-    [ "$call" = verify ] || { [ -n "$makes" ] && ! uses_plan; }
-}
-
-# report_guest_selection ID: reports that the job has yet to be widened. Programs recognize "TODO by plan".
-report_guest_selection() {
+# request_widening ID: returns whether this run has the consent to widen the job, and reports it if not.
+request_widening() {
     selection_diff=$(cluster_values "job/$1" | awk '$2 == "vmid" || $2 == "pool" { print "-" $2 "=" $3 }')
-    if [ "$call" = verify ]; then
-        failed {{ fault("backup.selection", id=v("$1")) }}
-    else
-        note "id: backup.selection|id=$1"
-        point 'not ok' "job/$1/guest-selection" "TODO by plan: "{{ m("backup.selection_todo") }}
-    fi
-    detail diff "$selection_diff" help {{ m("backup.selection_do", maker=v("$maker")) }}
+    request_consent "job/$1/guest-selection" {{ m("backup.selection_todo") }} {{ fault("backup.selection", id=v("$1")) }} \
+        diff "$selection_diff" help {{ m("backup.selection_do", maker=v("$maker")) }}
 }
 
 # want_job_without_exclusions ID WORD...: calls want_job without "exclude", which only a job for all guests can have

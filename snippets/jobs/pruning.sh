@@ -34,16 +34,15 @@ guard_pruning() {
 # It sets $pruning_effect to the loss in words, or to ''.
 is_pruning_withheld() {
     pruning_effect=''
-    if is_step_deferred || { [ -z "$makes" ] && ! is_verifying; }; then return 1; fi
+    is_judged_here || return 1
     read_backup_change
     # A plan is not bound to the count, because the jobs go on running.
-    case ${approved_plan:-} in *"${line_break}change $step removal ${removed_part:-$thing/backups}$line_break"*)
+    if is_planned_removal "${removed_part:-$thing/backups}"; then
         pruning_effect={{ m("pruning.approved") }}
         return 1
-        ;;
-    esac
+    fi
     count_pruned_backups
-    [ -n "$pruning_effect" ] && { is_following_plan || ! is_making_plan; }
+    [ -n "$pruning_effect" ] && ! has_consent "${removed_part:-$thing/backups}"
 }
 
 # with_pruning_consent COMMAND...: runs the command that changes $thing, as a removal if there is a $pruning_effect.
@@ -100,16 +99,10 @@ create_unpruned_job() {
     report_withheld_pruning "$pruning_effect" ''
 }
 
-# report_withheld_pruning EFFECT DIFF: reports the change that waits for a plan. Programs recognize "TODO by plan".
+# report_withheld_pruning EFFECT DIFF: reports the change that waits for a plan.
 report_withheld_pruning() {
-    pruning_advice={{ m("pruning.withheld_do", maker=v("$maker")) }}
-    if is_verifying; then
-        failed {{ fault("pruning.withheld", thing=v("$thing")) }} found "$1" diff "$2" help "$pruning_advice"
-    else
-        note "id: pruning.withheld|thing=$thing"
-        point 'not ok' "$thing/backups" "TODO by plan: $1"
-        detail diff "$2" help "$pruning_advice"
-    fi
+    report_waiting_removal "$thing/backups" "$1" {{ fault("pruning.withheld", thing=v("$thing")) }} \
+        found "$1" diff "$2" help {{ m("pruning.withheld_do", maker=v("$maker")) }}
 }
 
 # read_backup_change: sets $backup_change to a line "OBJECT KEY [VALUE]" for each option of the change that affects

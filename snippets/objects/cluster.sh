@@ -77,6 +77,12 @@ defer_for_upgrade() {
     fi
 }
 
+# is_judged_here: returns whether this run changes the step's objects or verifies them, and does not skip them.
+is_judged_here() {
+    if is_step_deferred; then return 1; fi
+    [ -n "$makes" ] || [ "$call" = verify ]
+}
+
 # is_made_here: returns whether this run handles a difference in $thing, and otherwise reports it as skipped. verify
 # handles it on every node.
 is_made_here() {

@@ -61,7 +61,7 @@ adding_resets() {
 # reconcile_with_resets WORD...: calls reconcile_thing with $pending_resets, or leaves those to a plan.
 reconcile_with_resets() {
     reset_names=$(printf '%s\n' "${pending_resets# }" | sed 's/=[^ ]*//g; s/ /,/g')
-    if is_reset_withheld; then
+    if is_judged_here && ! has_consent "${removed_part:-$thing/$reset_names}"; then
         report_withheld_resets
         for withheld_reset in $pending_resets; do
             object_keys="$object_keys$thing ${withheld_reset%%=*}$line_break"
@@ -81,21 +81,11 @@ reconcile_with_resets() {
     fi
 }
 
-# is_reset_withheld: returns whether this run must report the resets, and neither make nor plan them.
-is_reset_withheld() {
-    if is_step_deferred; then return 1; fi
-    is_verifying || { [ -n "$makes" ] && ! uses_plan; }
-}
-
-# report_withheld_resets: reports the resets that wait for a plan. Programs recognize "TODO by plan".
+# report_withheld_resets: reports the resets that wait for a plan.
 report_withheld_resets() {
     if [ -n "${secret:-}" ]; then return 0; fi
     adding_resets "$pending_resets" thing_is
-    if is_verifying; then
-        failed {{ fault("thing.not_reset", thing=v("$thing"), options=v("$reset_names")) }}
-    else
-        note "id: thing.not_reset|thing=$thing|options=$reset_names"
-        point 'not ok' "$thing/$reset_names" "TODO by plan: "{{ m("thing.reset_todo") }}
-    fi
-    detail diff "$thing_lacks" help {{ m("thing.not_reset_do", maker=v("$maker")) }}
+    report_waiting_removal "$thing/$reset_names" {{ m("thing.reset_todo") }} \
+        {{ fault("thing.not_reset", thing=v("$thing"), options=v("$reset_names")) }} \
+        diff "$thing_lacks" help {{ m("thing.not_reset_do", maker=v("$maker")) }}
 }

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects b53859e382bb1675dda29ab43e2e37e1ea1f1b8bb185f62bb7627bed2dd65248
+# CHAPTER objects 040cce29b319e8e8499522ee8af918c673fa4ed5a314eace051bf4d0ee9f185f
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -773,7 +773,7 @@ adding_resets() {
 # reconcile_with_resets WORD...: calls reconcile_thing with $pending_resets, or leaves those to a plan.
 reconcile_with_resets() {
     reset_names=$(printf '%s\n' "${pending_resets# }" | sed 's/=[^ ]*//g; s/ /,/g')
-    if is_reset_withheld; then
+    if is_judged_here && ! has_consent "${removed_part:-$thing/$reset_names}"; then
         report_withheld_resets
         for withheld_reset in $pending_resets; do
             object_keys="$object_keys$thing ${withheld_reset%%=*}$line_break"
@@ -793,23 +793,13 @@ reconcile_with_resets() {
     fi
 }
 
-# is_reset_withheld: returns whether this run must report the resets, and neither make nor plan them.
-is_reset_withheld() {
-    if is_step_deferred; then return 1; fi
-    is_verifying || { [ -n "$makes" ] && ! uses_plan; }
-}
-
-# report_withheld_resets: reports the resets that wait for a plan. Programs recognize "TODO by plan".
+# report_withheld_resets: reports the resets that wait for a plan.
 report_withheld_resets() {
     if [ -n "${secret:-}" ]; then return 0; fi
     adding_resets "$pending_resets" thing_is
-    if is_verifying; then
-        failed --fault "thing.not_reset|thing=$thing|options=$reset_names" "$thing still has the value of a deleted key: $reset_names"
-    else
-        note "id: thing.not_reset|thing=$thing|options=$reset_names"
-        point 'not ok' "$thing/$reset_names" "TODO by plan: "'return the deleted key to its default'
-    fi
-    detail diff "$thing_lacks" help "To keep the value, describe it again. Otherwise reset it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE"
+    report_waiting_removal "$thing/$reset_names" 'return the deleted key to its default' \
+        --fault "thing.not_reset|thing=$thing|options=$reset_names" "$thing still has the value of a deleted key: $reset_names" \
+        diff "$thing_lacks" help "To keep the value, describe it again. Otherwise reset it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE"
 }
 
 # --- Reading the options of cluster objects from /etc/pve, in one spelling for all versions of Proxmox VE

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2c1487d35321863738adcfb333911696feb1a2eda239ff4260f2bbb4c1086e65'
+digest='2bdf2acfb3d4db7428089fba551b448030e372b59b59c893ed0a6d4f8df94ef2'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

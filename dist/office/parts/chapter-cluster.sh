@@ -4,7 +4,7 @@
 # That node is the $maker. $makes is "yes" if this run applies the step; other runs only compare. $described collects
 # the names of the step's objects. The current object is $thing, and $thing_lacks is its diff. After change_thing,
 # $thing_ran is the command as text, and $thing_had the diff before it.
-# CHAPTER cluster 5f31c130def84cf445cf29a02bd4cea5536f9feb61e993860cd4838015babfc2
+# CHAPTER cluster 616dbb1556d87698d96bdd7c68ffa0881ed26f258584bf47bfeda0fd34043bec
 
 built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
 built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
@@ -75,6 +75,12 @@ defer_for_upgrade() {
         point ok "$1" 'SKIP an upgrade is under way; the first apply after it handles this difference'
         deferred_changes=$((deferred_changes + 1))
     fi
+}
+
+# is_judged_here: returns whether this run changes the step's objects or verifies them, and does not skip them.
+is_judged_here() {
+    if is_step_deferred; then return 1; fi
+    [ -n "$makes" ] || [ "$call" = verify ]
 }
 
 # is_made_here: returns whether this run handles a difference in $thing, and otherwise reports it as skipped. verify

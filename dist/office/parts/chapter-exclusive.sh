@@ -6,7 +6,7 @@
 #   remove      it can be removed              unplanned   it could be, but the plan of this run lacks it
 #   leaving     Proxmox VE is removing it      waits       other objects must be created or removed first
 # Any other verdict names an obstacle that needs a manual step, such as in-use. $removal_cause has the details.
-# CHAPTER exclusive ecc70110c59616e0b2fa1c08b6690c7760ea6c7c02311bc4ce16c5aa1189e019
+# CHAPTER exclusive 5aaef3c31802a07dcc4989757564fc3219d5a67704aea92a0e77c8985a70a1b8
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
 # history of applied scripts keeps an older script from removing what a newer one has added.
@@ -140,33 +140,36 @@ report_removal() {
     elif [ "$removal_verdict" = remove ]; then
         warn_of_lost_recipient "$removal_name" "$removal_targets"
         request_removal
+    elif [ "$removal_verdict" = unplanned ] || [ "$removal_verdict" = waits ]; then
+        report_waiting_removal "$removal_name" "$removal_todo" --fault "exclusive.undescribed|thing=$removal_name" "$removal_name is not in the description" \
+            diff "$removal_options$removal_effects" help "$removal_help"
     elif [ "$removal_verdict" = in-use ]; then
         report_task --fault "exclusive.in_use|thing=$removal_name" "$removal_name is not in the description, but it cannot be removed because it is used by: $removal_cause" \
-            "$removal_todo"
+            "TODO by hand: $removal_todo"
         detail help "Move or remove what uses it first. To keep $removal_name, describe it or add it to except in [exclusive]."
     else
-        note "id: exclusive.undescribed|thing=$removal_name"
-        point 'not ok' "$removal_name" "$removal_todo"
+        report_task --fault "exclusive.undescribed|thing=$removal_name" "$removal_name" "TODO by hand: $removal_todo"
         detail diff "$removal_options$removal_effects" help "$removal_help"
     fi
 }
 
-# explain_removal: sets $removal_todo and $removal_help for the current object. Programs recognize "TODO by plan".
+# explain_removal: sets $removal_todo and $removal_help for the current object.
 explain_removal() {
-    # $1 says how the object gets removed, and $2 is the task.
     case $removal_verdict in
-        in-use) set -- hand "remove it when it is no longer used by: $removal_cause" ;;
-        ha-replica) set -- hand "remove it manually together with its replica, which an HA failover would otherwise start: pvesr delete ${removal_name#*/} (add --force if the target node is permanently dead)" ;;
-        irreplaceable) set -- hand "remove it manually, after you have saved what Proxmox VE deletes with it: $removal_cause" ;;
-        orphan) set -- hand "delete it from /etc/pve/user.cfg manually, because $removal_cause does not exist" ;;
-        unrecognized) set -- hand 'remove it manually, because its guest has no UUID or MAC address to show that it is the one that was described' ;;
-        unknown) set -- hand 'remove it manually, because pvegen does not know how to remove an object of this name or type safely' ;;
-        waits) set -- plan "remove it with a later plan, because it waits for: $removal_cause" ;;
-        *) set -- plan 'remove' ;;
+        in-use) removal_todo="remove it when it is no longer used by: $removal_cause" ;;
+        ha-replica) removal_todo="remove it manually together with its replica, which an HA failover would otherwise start: pvesr delete ${removal_name#*/} (add --force if the target node is permanently dead)" ;;
+        irreplaceable) removal_todo="remove it manually, after you have saved what Proxmox VE deletes with it: $removal_cause" ;;
+        orphan) removal_todo="delete it from /etc/pve/user.cfg manually, because $removal_cause does not exist" ;;
+        unrecognized) removal_todo='remove it manually, because its guest has no UUID or MAC address to show that it is the one that was described' ;;
+        unknown) removal_todo='remove it manually, because pvegen does not know how to remove an object of this name or type safely' ;;
+        waits) removal_todo="remove it with a later plan, because it waits for: $removal_cause" ;;
+        *) removal_todo='remove' ;;
     esac
-    removal_todo="TODO by $1: $2"
-    case $removal_verdict in remove | unplanned) set -- plan "remove it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE" ;; esac
-    removal_help="To keep it, describe it or add it to except in [exclusive]. Otherwise $2"
+    case $removal_verdict in
+        remove | unplanned) removal_method="remove it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE" ;;
+        *) removal_method=$removal_todo ;;
+    esac
+    removal_help="To keep it, describe it or add it to except in [exclusive]. Otherwise $removal_method"
 }
 
 # for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.

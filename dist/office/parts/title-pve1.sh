@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8e296a8c0d4a0f84e9f8c37b2205172209b6468c8d0287adbb83b2b45ab272fb'
+digest='aff38dab13f005a79dff3600a6e95b921487cd8ca2b6cc72460220343c38da86'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

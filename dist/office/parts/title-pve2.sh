@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2afaa1905fc37d186fae2c5ab16147620142500ffa8af8307f4c1ea527e355f7'
+digest='4a59de176cae2e5fc74dd23a4046593ae2e56e2d456dfc518f5c9a0874ecd83f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6ae4df5cf26eebb8913f24f4add8eb2c2c9f005118384d739148a4d32d5a2669'
+digest='5c730e3ebbac0858e6a52427bc84530455573c779d833c983a96846e1d59c250'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -43,7 +43,11 @@ def test_each_node_revokes_its_own_copy_of_a_root_key(run: str, record: str, exp
 def test_a_node_that_joins_reports_an_undescribed_key_of_the_cluster() -> None:
     call = "call=apply plan_from=plan approved_plan='change root-keys removal root-key/K'"
     output = run_runtime(f"{read_chapters('undescribed-access')}{SETUP}{call}\nremove_by_plan root-key/K '' pve1 true")
-    assert output.splitlines()[:2] == ["    # access: root-key/K", "    not ok 1 - root-key/K # TODO by plan: remove"]
+    assert output.splitlines()[:3] == [
+        "    # access: root-key/K",
+        "    # id: exclusive.undescribed|thing=root-key/K",
+        "    not ok 1 - root-key/K # TODO by plan: remove",
+    ]
 
 
 @pytest.mark.parametrize("awk", AWKS)

@@ -25,7 +25,7 @@ CASES = {
     "deleted from the description": (OURS, RECORDED, ["own other"]),
     "removed from an exclusive table": (OURS, EXCLUSIVE, ["own other"]),
     "excepted": (OURS, f"{EXCLUSIVE} described_objects='except sdn/*/oth*'", ["draft other"]),
-    "custom step": (OURS, "step=site-sdn", ["own other"]),
+    "custom step": (OURS, "step=site-sdn", ["draft other"]),
 }
 
 
