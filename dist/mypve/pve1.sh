@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0f973e46e0d8b9da1f3fd29c33b5608ed3a07c4aaaad36344aeb53b70890de0e'
+digest='aa7553e3f2e4d39c2483e6b16b3e30c147f2f5be13214e54bf40a2927b16cd66'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1333,7 +1333,7 @@ create_cluster() {
 
 # ---------------------------------------------------------------------------
 # Deleted objects: those that an applied description had, and this one lacks. The code of exclusive tables removes them.
-# CHAPTER deleted-objects c9d71fa1b0795bd8846a3f7d1bd1d2ce9730bcf287788192b09f128c7e8851b9
+# CHAPTER deleted-objects 8637c1793e9b8eb5fec4c7269a2589925e7d97beb5483202ba3665dda1fb3aa2
 
 # How each kind of object is removed, and the arguments for cluster_values. exclusive/model.awk explains the rules.
 removal_rules='kind acl acl/ user.cfg acl
@@ -1486,8 +1486,7 @@ want_no_deleted_objects() {
 
 # may_have_deleted_objects: returns whether an apply or an import has left names. It starts no process.
 may_have_deleted_objects() {
-    case $line_break${described_objects:-} in *"${line_break}imported "*) return 0 ;; esac
-    has_described_record || [ -n "${last_objects:-}" ]
+    has_deleted_imports || has_described_record || [ -n "${last_objects:-}" ]
 }
 
 # list_deleted_objects: prints "deleted NAME" for each object that a plan may remove, and "revoked NAME" if any apply
@@ -3809,7 +3808,7 @@ is_api_port_rejected() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 040cce29b319e8e8499522ee8af918c673fa4ed5a314eace051bf4d0ee9f185f
+# CHAPTER objects 02281c00c7d072a0d3c54f847a7d011a17915f41feff7e884a0deb11a87aa8e5
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -4328,6 +4327,9 @@ is_option_set() {
 is_key_recorded() {
     if [ "${recorded_keys_step:-}" != "$step" ]; then
         recorded_keys=$line_break$(read_described_lines key)$line_break recorded_keys_step=$step
+        if has_deleted_imports; then
+            recorded_keys=$recorded_keys$(list_imminent_records | sed -n 's/^key //p')$line_break
+        fi
     fi
     case $recorded_keys in *"$line_break$thing $1$line_break"*) return 0 ;; esac
     return 1
@@ -7713,7 +7715,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 047b24980c9b3ce17a23ae907f9d48761db7cd67f1ccadf4477aedffbbb052fb
+# RUNTIME 0.16.0 etcnet d616a6dfcbe7bfeef6914760df9da89938ef34f5c4cceebe454ca1c2685663cd
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -23443,6 +23445,7 @@ awk_dropped_objects='
 #   record NAME          a user, token, membership or permission that a later script must know
 #   record object NAME   an object that a step has applied, and that a plan may have to remove
 #   record firewall NAME likewise, from a last script that has recorded none; the step "firewall" then takes over
+#   record KEYWORD TEXT  a key or a firewall entry of an import, in the form that its step records
 #   record found NAME    such an object existed before it was first applied
 #   record new NAME      a described object that was missing, and that no step has applied yet
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it
@@ -23676,12 +23679,25 @@ END {
 $1 == "described" && $2 == "imported" { Imports[++ImportCount] = $3 }
 $1 == "recorded" && $2 == "imported" { IsRecordedImport[$3] = 1 }
 
-# An object that was deleted between an import and its first apply enters the record as found, but only once.
-function add_deleted_imports(    i, name) {
+# Access that was deleted between an import and its first apply enters the record as found, but only once.
+function add_deleted_imports(    i) {
     for (i = 1; i <= ImportCount; i++) {
-        name = Imports[i]
-        if (name in IsRecordedImport) continue
-        print "record imported", name
+        if (Imports[i] in IsRecordedImport) continue
+        print "record imported", Imports[i]
+        add_deleted_import(Imports[i])
+    }
+}
+
+# The steps that own a key or a firewall entry judge its line.
+function add_deleted_import(name) {
+    if (sub(/^key\//, "", name) && match(name, /\/[^\/]*$/)) {
+        print "record key", substr(name, 1, RSTART - 1), substr(name, RSTART + 1)
+    } else if (name ~ /^firewall\/(node\/[^\/]*\/)?option\//) {
+        print "record firewall-option", substr(name, 10)
+    } else if (sub(/^firewall\//, "", name)) {
+        print "record firewall", name
+        print "record firewall-found", name
+    } else {
         if (!was_applied_earlier(name)) IsRecordedObject[name] = IsRecordedAsFound[name] = 1
         add_name(name)
     }
@@ -23841,6 +23857,19 @@ judge_dropped_objects() {
         if list_present_objects; then echo complete; fi
     } | awk -v Now="$(date +%s)" -v IsChecking="$judged_in_check" -v FinishedStep="${1:-}" \
         -v IsRunFinished="${2:-}" "$awk_object_names$awk_dropped_objects"
+}
+
+# has_deleted_imports: returns whether the description has lost some cluster-wide access since its import.
+has_deleted_imports() {
+    case $line_break${described_objects:-} in *"${line_break}imported "*) ;; *) return 1 ;; esac
+}
+
+# list_imminent_records: prints the lines that apply adds to the record before its first step, so that a plan sees them
+# too: those of deleted imports, and of a last script that has recorded no objects.
+list_imminent_records() {
+    if has_deleted_imports || [ -z "$(read_described_lines version)" ]; then
+        judge_dropped_objects | sed -n 's/^record //p'
+    fi
 }
 
 # list_present_objects: prints the entries of user.cfg, and the sections of other files. Fails unless all could be read.

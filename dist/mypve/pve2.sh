@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2bdf2acfb3d4db7428089fba551b448030e372b59b59c893ed0a6d4f8df94ef2'
+digest='ea0495db0d66e172e0d3911b300b563d70d3e1e699bb5a004f622ff11225ac1b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5883,7 +5883,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 047b24980c9b3ce17a23ae907f9d48761db7cd67f1ccadf4477aedffbbb052fb
+# RUNTIME 0.16.0 etcnet d616a6dfcbe7bfeef6914760df9da89938ef34f5c4cceebe454ca1c2685663cd
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -21613,6 +21613,7 @@ awk_dropped_objects='
 #   record NAME          a user, token, membership or permission that a later script must know
 #   record object NAME   an object that a step has applied, and that a plan may have to remove
 #   record firewall NAME likewise, from a last script that has recorded none; the step "firewall" then takes over
+#   record KEYWORD TEXT  a key or a firewall entry of an import, in the form that its step records
 #   record found NAME    such an object existed before it was first applied
 #   record new NAME      a described object that was missing, and that no step has applied yet
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it
@@ -21846,12 +21847,25 @@ END {
 $1 == "described" && $2 == "imported" { Imports[++ImportCount] = $3 }
 $1 == "recorded" && $2 == "imported" { IsRecordedImport[$3] = 1 }
 
-# An object that was deleted between an import and its first apply enters the record as found, but only once.
-function add_deleted_imports(    i, name) {
+# Access that was deleted between an import and its first apply enters the record as found, but only once.
+function add_deleted_imports(    i) {
     for (i = 1; i <= ImportCount; i++) {
-        name = Imports[i]
-        if (name in IsRecordedImport) continue
-        print "record imported", name
+        if (Imports[i] in IsRecordedImport) continue
+        print "record imported", Imports[i]
+        add_deleted_import(Imports[i])
+    }
+}
+
+# The steps that own a key or a firewall entry judge its line.
+function add_deleted_import(name) {
+    if (sub(/^key\//, "", name) && match(name, /\/[^\/]*$/)) {
+        print "record key", substr(name, 1, RSTART - 1), substr(name, RSTART + 1)
+    } else if (name ~ /^firewall\/(node\/[^\/]*\/)?option\//) {
+        print "record firewall-option", substr(name, 10)
+    } else if (sub(/^firewall\//, "", name)) {
+        print "record firewall", name
+        print "record firewall-found", name
+    } else {
         if (!was_applied_earlier(name)) IsRecordedObject[name] = IsRecordedAsFound[name] = 1
         add_name(name)
     }
@@ -22011,6 +22025,19 @@ judge_dropped_objects() {
         if list_present_objects; then echo complete; fi
     } | awk -v Now="$(date +%s)" -v IsChecking="$judged_in_check" -v FinishedStep="${1:-}" \
         -v IsRunFinished="${2:-}" "$awk_object_names$awk_dropped_objects"
+}
+
+# has_deleted_imports: returns whether the description has lost some cluster-wide access since its import.
+has_deleted_imports() {
+    case $line_break${described_objects:-} in *"${line_break}imported "*) ;; *) return 1 ;; esac
+}
+
+# list_imminent_records: prints the lines that apply adds to the record before its first step, so that a plan sees them
+# too: those of deleted imports, and of a last script that has recorded no objects.
+list_imminent_records() {
+    if has_deleted_imports || [ -z "$(read_described_lines version)" ]; then
+        judge_dropped_objects | sed -n 's/^record //p'
+    fi
 }
 
 # list_present_objects: prints the entries of user.cfg, and the sections of other files. Fails unless all could be read.

@@ -24,8 +24,7 @@ want_no_deleted_objects() {
 
 # may_have_deleted_objects: returns whether an apply or an import has left names. It starts no process.
 may_have_deleted_objects() {
-    case $line_break${described_objects:-} in *"${line_break}imported "*) return 0 ;; esac
-    has_described_record || [ -n "${last_objects:-}" ]
+    has_deleted_imports || has_described_record || [ -n "${last_objects:-}" ]
 }
 
 # list_deleted_objects: prints "deleted NAME" for each object that a plan may remove, and "revoked NAME" if any apply

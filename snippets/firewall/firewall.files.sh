@@ -73,11 +73,7 @@ print_firewall_input() {
     esac
     print_firewall_files present || return 1
     print_other_firewall_files || return 1
-    print_described_record | sed -n 's/^firewall[^ ]* /@recorded &/p'
-    # Until apply has extended an older record, the objects of the last script count as applied.
-    if [ -z "$(read_described_lines version)" ]; then
-        judge_dropped_objects | sed -n 's/^record firewall /@recorded firewall /p'
-    fi
+    { print_described_record; list_imminent_records; } | sed -n 's/^firewall[^ ]* /@recorded &/p'
     # An exception also ends the record of an object in a format that removes nothing.
     printf '%s\n' "${described_objects:-}" | sed -n 's/^except /@&/p'
 }

@@ -4,12 +4,25 @@
 $1 == "described" && $2 == "imported" { Imports[++ImportCount] = $3 }
 $1 == "recorded" && $2 == "imported" { IsRecordedImport[$3] = 1 }
 
-# An object that was deleted between an import and its first apply enters the record as found, but only once.
-function add_deleted_imports(    i, name) {
+# Access that was deleted between an import and its first apply enters the record as found, but only once.
+function add_deleted_imports(    i) {
     for (i = 1; i <= ImportCount; i++) {
-        name = Imports[i]
-        if (name in IsRecordedImport) continue
-        print "record imported", name
+        if (Imports[i] in IsRecordedImport) continue
+        print "record imported", Imports[i]
+        add_deleted_import(Imports[i])
+    }
+}
+
+# The steps that own a key or a firewall entry judge its line.
+function add_deleted_import(name) {
+    if (sub(/^key\//, "", name) && match(name, /\/[^\/]*$/)) {
+        print "record key", substr(name, 1, RSTART - 1), substr(name, RSTART + 1)
+    } else if (name ~ /^firewall\/(node\/[^\/]*\/)?option\//) {
+        print "record firewall-option", substr(name, 10)
+    } else if (sub(/^firewall\//, "", name)) {
+        print "record firewall", name
+        print "record firewall-found", name
+    } else {
         if (!was_applied_earlier(name)) IsRecordedObject[name] = IsRecordedAsFound[name] = 1
         add_name(name)
     }

@@ -2,6 +2,7 @@
 #   record NAME          a user, token, membership or permission that a later script must know
 #   record object NAME   an object that a step has applied, and that a plan may have to remove
 #   record firewall NAME likewise, from a last script that has recorded none; the step "firewall" then takes over
+#   record KEYWORD TEXT  a key or a firewall entry of an import, in the form that its step records
 #   record found NAME    such an object existed before it was first applied
 #   record new NAME      a described object that was missing, and that no step has applied yet
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it

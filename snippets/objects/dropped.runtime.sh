@@ -50,6 +50,19 @@ judge_dropped_objects() {
         -v IsRunFinished="${2:-}" "$awk_object_names$awk_dropped_objects"
 }
 
+# has_deleted_imports: returns whether the description has lost some cluster-wide access since its import.
+has_deleted_imports() {
+    case $line_break${described_objects:-} in *"${line_break}imported "*) ;; *) return 1 ;; esac
+}
+
+# list_imminent_records: prints the lines that apply adds to the record before its first step, so that a plan sees them
+# too: those of deleted imports, and of a last script that has recorded no objects.
+list_imminent_records() {
+    if has_deleted_imports || [ -z "$(read_described_lines version)" ]; then
+        judge_dropped_objects | sed -n 's/^record //p'
+    fi
+}
+
 # list_present_objects: prints the entries of user.cfg, and the sections of other files. Fails unless all could be read.
 list_present_objects() {
     # While /etc/pve is not mounted, every file seems to be missing.

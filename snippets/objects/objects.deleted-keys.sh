@@ -62,6 +62,9 @@ is_option_set() {
 is_key_recorded() {
     if [ "${recorded_keys_step:-}" != "$step" ]; then
         recorded_keys=$line_break$(read_described_lines key)$line_break recorded_keys_step=$step
+        if has_deleted_imports; then
+            recorded_keys=$recorded_keys$(list_imminent_records | sed -n 's/^key //p')$line_break
+        fi
     fi
     case $recorded_keys in *"$line_break$thing $1$line_break"*) return 0 ;; esac
     return 1

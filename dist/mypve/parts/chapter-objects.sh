@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 040cce29b319e8e8499522ee8af918c673fa4ed5a314eace051bf4d0ee9f185f
+# CHAPTER objects 02281c00c7d072a0d3c54f847a7d011a17915f41feff7e884a0deb11a87aa8e5
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -519,6 +519,9 @@ is_option_set() {
 is_key_recorded() {
     if [ "${recorded_keys_step:-}" != "$step" ]; then
         recorded_keys=$line_break$(read_described_lines key)$line_break recorded_keys_step=$step
+        if has_deleted_imports; then
+            recorded_keys=$recorded_keys$(list_imminent_records | sed -n 's/^key //p')$line_break
+        fi
     fi
     case $recorded_keys in *"$line_break$thing $1$line_break"*) return 0 ;; esac
     return 1

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0f973e46e0d8b9da1f3fd29c33b5608ed3a07c4aaaad36344aeb53b70890de0e'
+digest='aa7553e3f2e4d39c2483e6b16b3e30c147f2f5be13214e54bf40a2927b16cd66'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

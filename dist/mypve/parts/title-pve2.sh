@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2bdf2acfb3d4db7428089fba551b448030e372b59b59c893ed0a6d4f8df94ef2'
+digest='ea0495db0d66e172e0d3911b300b563d70d3e1e699bb5a004f622ff11225ac1b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

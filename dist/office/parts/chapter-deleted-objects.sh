@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Deleted objects: those that an applied description had, and this one lacks. The code of exclusive tables removes them.
-# CHAPTER deleted-objects c9d71fa1b0795bd8846a3f7d1bd1d2ce9730bcf287788192b09f128c7e8851b9
+# CHAPTER deleted-objects 8637c1793e9b8eb5fec4c7269a2589925e7d97beb5483202ba3665dda1fb3aa2
 
 # How each kind of object is removed, and the arguments for cluster_values. exclusive/model.awk explains the rules.
 removal_rules='kind acl acl/ user.cfg acl
@@ -153,8 +153,7 @@ want_no_deleted_objects() {
 
 # may_have_deleted_objects: returns whether an apply or an import has left names. It starts no process.
 may_have_deleted_objects() {
-    case $line_break${described_objects:-} in *"${line_break}imported "*) return 0 ;; esac
-    has_described_record || [ -n "${last_objects:-}" ]
+    has_deleted_imports || has_described_record || [ -n "${last_objects:-}" ]
 }
 
 # list_deleted_objects: prints "deleted NAME" for each object that a plan may remove, and "revoked NAME" if any apply

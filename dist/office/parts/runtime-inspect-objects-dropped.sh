@@ -47,6 +47,7 @@ awk_dropped_objects='
 #   record NAME          a user, token, membership or permission that a later script must know
 #   record object NAME   an object that a step has applied, and that a plan may have to remove
 #   record firewall NAME likewise, from a last script that has recorded none; the step "firewall" then takes over
+#   record KEYWORD TEXT  a key or a firewall entry of an import, in the form that its step records
 #   record found NAME    such an object existed before it was first applied
 #   record new NAME      a described object that was missing, and that no step has applied yet
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it
@@ -280,12 +281,25 @@ END {
 $1 == "described" && $2 == "imported" { Imports[++ImportCount] = $3 }
 $1 == "recorded" && $2 == "imported" { IsRecordedImport[$3] = 1 }
 
-# An object that was deleted between an import and its first apply enters the record as found, but only once.
-function add_deleted_imports(    i, name) {
+# Access that was deleted between an import and its first apply enters the record as found, but only once.
+function add_deleted_imports(    i) {
     for (i = 1; i <= ImportCount; i++) {
-        name = Imports[i]
-        if (name in IsRecordedImport) continue
-        print "record imported", name
+        if (Imports[i] in IsRecordedImport) continue
+        print "record imported", Imports[i]
+        add_deleted_import(Imports[i])
+    }
+}
+
+# The steps that own a key or a firewall entry judge its line.
+function add_deleted_import(name) {
+    if (sub(/^key\//, "", name) && match(name, /\/[^\/]*$/)) {
+        print "record key", substr(name, 1, RSTART - 1), substr(name, RSTART + 1)
+    } else if (name ~ /^firewall\/(node\/[^\/]*\/)?option\//) {
+        print "record firewall-option", substr(name, 10)
+    } else if (sub(/^firewall\//, "", name)) {
+        print "record firewall", name
+        print "record firewall-found", name
+    } else {
         if (!was_applied_earlier(name)) IsRecordedObject[name] = IsRecordedAsFound[name] = 1
         add_name(name)
     }
@@ -445,6 +459,19 @@ judge_dropped_objects() {
         if list_present_objects; then echo complete; fi
     } | awk -v Now="$(date +%s)" -v IsChecking="$judged_in_check" -v FinishedStep="${1:-}" \
         -v IsRunFinished="${2:-}" "$awk_object_names$awk_dropped_objects"
+}
+
+# has_deleted_imports: returns whether the description has lost some cluster-wide access since its import.
+has_deleted_imports() {
+    case $line_break${described_objects:-} in *"${line_break}imported "*) ;; *) return 1 ;; esac
+}
+
+# list_imminent_records: prints the lines that apply adds to the record before its first step, so that a plan sees them
+# too: those of deleted imports, and of a last script that has recorded no objects.
+list_imminent_records() {
+    if has_deleted_imports || [ -z "$(read_described_lines version)" ]; then
+        judge_dropped_objects | sed -n 's/^record //p'
+    fi
 }
 
 # list_present_objects: prints the entries of user.cfg, and the sections of other files. Fails unless all could be read.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='aff38dab13f005a79dff3600a6e95b921487cd8ca2b6cc72460220343c38da86'
+digest='4e7f659082e18a19cceed4fa0580b169a5cee05e475ff5332ab41257c84a742d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4a59de176cae2e5fc74dd23a4046593ae2e56e2d456dfc518f5c9a0874ecd83f'
+digest='ad0d608682fb77f717dd0932d82957953a4f476d20112b3bb0a6bb3bd1f31ccf'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

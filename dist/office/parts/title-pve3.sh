@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5c730e3ebbac0858e6a52427bc84530455573c779d833c983a96846e1d59c250'
+digest='0a907a0355315f8fb70e10fc26ded876623e64482f7c25d243df13437dc9971f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -12,8 +12,9 @@ _PATTERN = kinds.make_regex_value_type(
     "object name, with `*` for any text", r"\S+", error_name="invalid_exception_name", max_length=400
 )
 _IMPORTED = kinds.make_regex_value_type(
-    "name of a user, token, permission, account or key",
-    r"(user|token|acl)/\S+|account/[\w.-]+(/key/SHA256:[\w+/]+)?(@[\w.-]+)?|root-key/SHA256:[\w+/]+",
+    "name of imported access",
+    r"(user|token|acl|firewall|key)/\S+|root-key/SHA256:[\w+/]+"
+    r"|account/[\w.-]+(/key/SHA256:[\w+/]+|/group/[\w.-]+)?(@[\w.-]+)?",
     error_name="invalid_imported_name",
     max_length=1000,
 )

@@ -93,10 +93,11 @@ def _list_rules(rules: tuple[FirewallRule, ...], scope: str, first_rules: Sequen
 
 def _list_options(table: Table, *skipped: str) -> list[str]:
     keys = [key for key in table.list_explicit_keys() if key not in skipped and not table.KEYS[key].many]
-    return [f"{key}: {_format_option_value(getattr(table, key))}" for key in keys]
+    return [f"{key}: {format_firewall_option(getattr(table, key))}" for key in keys]
 
 
-def _format_option_value(value: object) -> str:
+def format_firewall_option(value: object) -> str:
+    """Format the value of a key as it appears in the section [OPTIONS]."""
     if isinstance(value, tuple):
         return ",".join(value)
     if isinstance(value, bool):

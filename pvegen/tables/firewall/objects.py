@@ -44,13 +44,13 @@ def list_firewall_objects(description: Description, owners: Description) -> Iter
     node_names = {node.name for node in owners.node}
     group_names = {group.name.lower() for group in owners.firewall.group}
 
-    yield from _list_rule_objects("firewall/rule", firewall.rule)
+    yield from list_rule_objects("firewall/rule", firewall.rule)
     for node in description.node:
         if node.name in node_names:
-            yield from _list_rule_objects(f"firewall/node/{node.name}", node.firewall.rule)
+            yield from list_rule_objects(f"firewall/node/{node.name}", node.firewall.rule)
     for group in firewall.group:
         if group.name.lower() in group_names:
-            yield from _list_rule_objects(f"firewall/group/{group.name.lower()}", group.rule)
+            yield from list_rule_objects(f"firewall/group/{group.name.lower()}", group.rule)
 
     for table, api_path in (("group", "groups"), ("ipset", "ipset"), ("alias", "aliases")):
         for entry in getattr(firewall, table):
@@ -59,8 +59,8 @@ def list_firewall_objects(description: Description, owners: Description) -> Iter
             yield FirewallObject(f"firewall.{table}", name, f"firewall/{table}/{name}", command)
 
 
-def _list_rule_objects(prefix: str, rules: tuple[FirewallRule, ...]) -> Iterator[FirewallObject]:
-    """A rule has no name, so its line identifies it."""
+def list_rule_objects(prefix: str, rules: tuple[FirewallRule, ...]) -> Iterator[FirewallObject]:
+    """Yield an object for each rule. A rule has no name, so its line identifies it."""
     for rule in rules:
         line = format_rule(rule).replace(" ", "_")
         yield FirewallObject(FIREWALL_RULE, line, f"{prefix}/{line}", ())

@@ -44,7 +44,8 @@ def test_a_recorded_membership_that_the_import_lacks_is_excepted(tmp_path: Path)
     for name in ("anna@pve", "eva@gone"):
         lines += [f"account user:{name}:1:0::::", f"described-access user/{name}/group/ops"]
     found = import_facts(tmp_path, *lines, exclusive=False)
-    assert found["exclusive"] == {"except": ["member/ops:eva@gone"], "imported": ["user/anna@pve"]}
+    imported = ["user/anna@pve", "user/anna@pve/group/ops"]
+    assert found["exclusive"] == {"except": ["member/ops:eva@gone"], "imported": imported}
 
 
 def test_described_and_built_in_objects_need_no_exception(tmp_path: Path) -> None:
