@@ -25,12 +25,14 @@ _BLANKS_OR_COMMENT = re.compile(r"[ \t]+|#.*")
 _ESAC = re.compile(r"esac(?![^\s;&|<>()])")
 _PATTERN_SEPARATOR = re.compile(r"[ \t|]+")
 _OPENING_PARENTHESIS, _CLOSING_PARENTHESIS = re.compile(r"\("), re.compile(r"\)")
+# The target of >& that is no file.
+_DESCRIPTOR = re.compile(r"[0-9]+|-")
+_BACKTICKS = re.compile(r"`((?:[^`\\]|\\.)*)`", re.DOTALL)
 _WORD_END = " \t\n;&|<>()"
 # The reserved words that a command may follow on the same line.
 _BEFORE_COMMAND = frozenset({"if", "then", "elif", "else", "while", "until", "do", "!", "{", "}"})
 _BLOCK_STARTS = frozenset({"if", "while", "until", "for", "case", "{"})
 _BLOCK_ENDS = frozenset({"fi", "done", "esac", "}"})
-_CONDITION_STARTS = frozenset({"if", "elif", "while", "until"})
 # The commands whose arguments name variables.
 _ASSIGNING = frozenset({"read", "export", "readonly", "local", "unset"})
 
@@ -40,16 +42,12 @@ class Command(NamedTuple):
 
     - `is_in_subshell`: it is in `( )` or a command substitution.
     - `function`: the innermost function around it, or "".
-    - `is_in_condition`: within that function, it is in a command substitution or a condition of `if` or a loop.
-    - `is_before_and_or`: && or || follows it.
     """
 
     line: int
     words: list[str]
     is_in_subshell: bool
     function: str
-    is_in_condition: bool
-    is_before_and_or: bool
 
 
 class OutputFile(NamedTuple):
@@ -58,7 +56,6 @@ class OutputFile(NamedTuple):
     line: int
     name: str
     function: str
-    is_in_condition: bool
 
 
 class Name(NamedTuple):
@@ -68,12 +65,11 @@ class Name(NamedTuple):
     name: str
 
 
-class _Block(NamedTuple):
-    """A compound command. `is_in_condition` holds for its present part, and `is_part_of_condition` for all of it."""
+class Assignment(NamedTuple):
+    """A variable and its new value as written. The value is empty for `read` and `for`."""
 
-    function: str = ""
-    is_in_condition: bool = False
-    is_part_of_condition: bool = False
+    name: str
+    value: str
 
 
 class Outline(NamedTuple):
@@ -81,6 +77,7 @@ class Outline(NamedTuple):
 
     commands: list[Command]
     variables: list[Name]
+    assignments: list[Assignment]
     functions: list[Name]
     output_files: list[OutputFile]
     code_lines: set[int]
@@ -124,19 +121,20 @@ def _list_variable_arguments(command: str, arguments: list[str]) -> list[str]:
 class _Scanner:
     """Reads a script once, from left to right. `_peek` returns the next character, and `_take` consumes a match.
 
-    `open_braces` has the line of each unclosed brace. `_heredocs` are those whose text starts after the current line.
-    `_blocks` are the unclosed compound commands, and `_new_function` is a function whose body comes next.
+    `open_braces` has the line of each unclosed brace. `_blocks` has the function around each unclosed compound command,
+    and `_new_function` is a function whose body comes next. `_heredocs` are those whose text starts after the current
+    line, each with its function.
     """
 
-    def __init__(self, text: str) -> None:
-        self.outline = Outline(commands=[], variables=[], functions=[], output_files=[], code_lines={1})
-        self.line = 1
+    def __init__(self, text: str, line: int = 1) -> None:
+        self.outline = Outline(commands=[], variables=[], assignments=[], functions=[], output_files=[], code_lines={1})
+        self.line = line
         self.open_braces: list[int] = []
         self.ends_in_continuation = False
         self._text, self._position = text, 0
         self._nesting = self._subshells = 0
-        self._heredocs: list[re.Match[str]] = []
-        self._blocks = [_Block()]
+        self._heredocs: list[tuple[re.Match[str], str]] = []
+        self._blocks = [""]
         self._new_function = ""
 
     def scan_commands(self, *, is_substitution: bool = False) -> None:
@@ -152,12 +150,12 @@ class _Scanner:
                 self._skip_escape()
                 self.outline.code_lines.add(self.line)
             elif heredoc := self._take(_HEREDOC):
-                self._heredocs.append(heredoc)
+                self._heredocs.append((heredoc, self._blocks[-1]))
             elif redirection := self._take(_REDIRECTION):
                 line, file = self.line, self._scan_word()
-                if ">" in redirection[0] and "&" not in redirection[0]:
-                    block = self._blocks[-1]
-                    self.outline.output_files.append(OutputFile(line, file, block.function, block.is_in_condition))
+                is_descriptor = "&" in redirection[0] and _DESCRIPTOR.fullmatch(file)
+                if ">" in redirection[0] and not is_descriptor:
+                    self.outline.output_files.append(OutputFile(line, file, self._blocks[-1]))
             elif character not in _WORD_END:
                 if not words:
                     command_line = self.line
@@ -192,7 +190,7 @@ class _Scanner:
                 elif character == "(":
                     parentheses += 1
                     self._subshells += 1
-                    self._open_block(is_condition=False)
+                    self._open_block()
                 elif character == ")" and parentheses:
                     parentheses -= 1
                     self._subshells -= 1
@@ -211,40 +209,29 @@ class _Scanner:
             self._count_brace(line, remaining.popleft())
         while remaining and (assignment := _ASSIGNMENT.match(remaining[0])):
             self.outline.variables.append(Name(line, assignment[1]))
-            remaining.popleft()
+            self.outline.assignments.append(Assignment(assignment[1], remaining.popleft()[assignment.end() :]))
         if not remaining:
             return 0
 
         command, *arguments = remaining
-        self.outline.commands.append(
-            Command(
-                line,
-                [command, *arguments],
-                is_in_subshell=self._subshells > 0,
-                function=self._blocks[-1].function,
-                is_in_condition=self._blocks[-1].is_in_condition,
-                is_before_and_or=self._text.startswith(("&&", "||"), self._position),
-            )
-        )
+        self.outline.commands.append(Command(line, [command, *arguments], self._subshells > 0, self._blocks[-1]))
         for argument in _list_variable_arguments(command, arguments):
             if variable := _NAME.match(argument):
                 self.outline.variables.append(Name(line, variable[0]))
+                if command in ("read", "for") or "=" in argument:
+                    self.outline.assignments.append(Assignment(variable[0], argument.partition("=")[2]))
         return {"case": 1, "esac": -1}.get(command, 0)
 
     def _follow_reserved_word(self, word: str) -> None:
         """Updates the unclosed compound commands for a word that starts a command."""
         if word in _BLOCK_STARTS:
-            self._open_block(is_condition=word in _CONDITION_STARTS)
+            self._open_block()
         elif word in _BLOCK_ENDS:
             self._close_block()
-        elif word in ("elif", "then", "do"):
-            block = self._blocks[-1]
-            self._blocks[-1] = block._replace(is_in_condition=block.is_part_of_condition or word == "elif")
         self._new_function = ""
 
-    def _open_block(self, *, is_condition: bool) -> None:
-        outer = _Block(self._new_function) if self._new_function else self._blocks[-1]
-        self._blocks.append(_Block(outer.function, outer.is_in_condition or is_condition, outer.is_in_condition))
+    def _open_block(self) -> None:
+        self._blocks.append(self._new_function or self._blocks[-1])
         self._new_function = ""
 
     def _close_block(self) -> None:
@@ -288,10 +275,28 @@ class _Scanner:
             if end < 0:
                 raise Unbalanced(self.line, "'")
             self._advance(end + 1 - self._position)
-        elif pair in ("$(", "${") or character in '"`':
+        elif character == "`":
+            self._scan_backticks(is_in_double_quotes=is_in_double_quotes)
+        elif pair in ("$(", "${") or character == '"':
             self._scan_enclosed(pair if character == "$" else character, is_in_double_quotes=is_in_double_quotes)
         else:
             self._advance(1)
+
+    def _scan_backticks(self, *, is_in_double_quotes: bool) -> None:
+        """Reads a command substitution in backticks, whose text is a script of its own after one level of escapes."""
+        line = self.line
+        substitution = self._take(_BACKTICKS)
+        if substitution is None:
+            raise Unbalanced(line, "`")
+        escape = r'\\([$`\\"])' if is_in_double_quotes else r"\\([$`\\])"
+        inner = _Scanner(re.sub(escape, r"\1", substitution[1]), line)
+        inner._nesting = self._nesting + 1
+        inner.scan_commands()
+        function = self._blocks[-1]
+        for command in inner.outline.commands:
+            self.outline.commands.append(command._replace(is_in_subshell=True, function=function))
+        self.outline.output_files.extend(file._replace(function=function) for file in inner.outline.output_files)
+        self.outline.assignments.extend(inner.outline.assignments)
 
     def _scan_enclosed(self, opening: str, *, is_in_double_quotes: bool) -> None:
         """Reads a double-quoted text, a parameter expansion or a substitution, from its `opening` characters."""
@@ -301,10 +306,10 @@ class _Scanner:
             raise Unbalanced(line, opening)
         self._advance(len(opening))
         if opening == "$(" and self._peek() == "(":
-            self._skip_arithmetic()
+            self._scan_arithmetic()
         elif opening == "$(":
             self._subshells += 1
-            self._open_block(is_condition=True)
+            self._open_block()
             self.scan_commands(is_substitution=True)
             self._close_block()
             self._subshells -= 1
@@ -317,18 +322,28 @@ class _Scanner:
             self._advance(1)
         self._nesting -= 1
 
-    def _skip_arithmetic(self) -> None:
+    def _scan_arithmetic(self) -> None:
         line, parentheses = self.line, 1
+        known_variables = len(self.outline.variables)
         while parentheses:
             if not self._peek():
                 raise Unbalanced(line, "$((")
             parentheses += {"(": 1, ")": -1}.get(self._peek(), 0)
+            self._scan_expanded_text()
+        # As in backticks, these variables belong to a subshell.
+        del self.outline.variables[known_variables:]
+
+    def _scan_expanded_text(self) -> None:
+        """Reads one character of a here-document or a calculation, or the whole substitution that starts there."""
+        if self._text.startswith(("\\", "$(", "`"), self._position):
+            self._scan_part(is_in_double_quotes=True)
+        else:
             self._advance(1)
 
     def _skip_heredocs(self) -> None:
         """Skips the here-documents that the previous line has announced, apart from their command substitutions."""
         heredocs, self._heredocs = self._heredocs, []
-        for heredoc in heredocs:
+        for heredoc, function in heredocs:
             line = self.line - 1
             delimiter = re.sub(r"""['"\\]""", "", heredoc["word"])
             indent = "\t*" if heredoc["strips_tabs"] else ""
@@ -337,11 +352,10 @@ class _Scanner:
                 raise Unbalanced(line, heredoc[0])
 
             is_expanded = delimiter == heredoc["word"]
+            self._blocks.append(function)
             while is_expanded and self._position < end.start():
-                if self._text.startswith(("\\", "$("), self._position):
-                    self._scan_part(is_in_double_quotes=True)
-                else:
-                    self._advance(1)
+                self._scan_expanded_text()
+            self._close_block()
             if self._position > end.start():
                 raise Unbalanced(line, heredoc[0])
             self._advance(end.end() - self._position)

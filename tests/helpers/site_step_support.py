@@ -17,6 +17,54 @@ address = "10.0.0.251/24"
 name = "fan-curve"
 script = "fan.sh"
 """
+HIDDEN_CHANGE = 'read_only = ["eval site_change"]\n'
+
+SHELL_PLACES = (
+    "COMMAND",
+    "COMMAND || true",
+    "false || COMMAND",
+    "true && COMMAND",
+    "! COMMAND",
+    "COMMAND | cat",
+    "echo a | COMMAND",
+    "COMMAND &",
+    "LC_ALL=C COMMAND",
+    "2>/dev/null COMMAND",
+    "if COMMAND; then :; fi",
+    "if ! COMMAND; then :; fi",
+    "if false; then :; elif { COMMAND; }; then :; fi",
+    "if true; then COMMAND; fi",
+    "if false; then :; else COMMAND; fi",
+    "if if true; then true; fi then COMMAND; fi",
+    "while COMMAND; do break; done",
+    "until COMMAND; do break; done",
+    "for site_a in a; do COMMAND; done",
+    "for site_a in $(COMMAND); do :; done",
+    "case a in a) COMMAND ;; esac",
+    "case $(COMMAND) in a) ;; esac",
+    "case a in $(COMMAND)) ;; esac",
+    "(COMMAND)",
+    "{ COMMAND; }",
+    "site_a=$(COMMAND)",
+    "site_a=`COMMAND`",
+    'echo "a `COMMAND` b"',
+    "echo `echo \\`COMMAND\\``",
+    'echo "$(echo "$(COMMAND)")"',
+    'echo "${site_a:-$(COMMAND)}"',
+    "echo ${site_a:-`COMMAND`}",
+    "echo $((1 + 0$(COMMAND)))",
+    "echo $((1 + 0`COMMAND`))",
+    'cat <"/dev/null$(COMMAND)"',
+    "cat <<END\n$(COMMAND)\nEND",
+    "cat <<END\nit's `COMMAND`\nEND",
+    "cat <<-END\n\t${site_a:-$(COMMAND)}\n\tEND",
+    "cat <<END; site_unused() {\n$(COMMAND)\nEND\n:; }",
+    "site_main() { COMMAND; }; site_main",
+    "site_main() { COMMAND; }; site_main || return 1",
+    "site_main() COMMAND\nsite_main",
+    "site_main() { site_inner; }; site_inner() ( COMMAND ); if site_main; then :; fi",
+)
+"""Each of these scripts runs COMMAND once."""
 
 
 def write_description(folder: Path, script: str | bytes, more: str = "") -> Path:
@@ -27,5 +75,6 @@ def write_description(folder: Path, script: str | bytes, more: str = "") -> Path
 
 
 def format_hidden_change(code: str) -> str:
-    """Returns a script that runs this code in apply, where neither the build nor the runtime can see it."""
-    return f'if [ "$call $phase" = "apply want" ] && eval {shlex.quote(code)}; then :; fi\n'
+    """Returns a script that runs this code in apply, unseen by the runtime. Its step needs HIDDEN_CHANGE."""
+    function = f"site_change() {{ eval {shlex.quote(code)}; }}\n"
+    return function + 'if [ "$call $phase" = "apply want" ] && eval site_change; then :; fi\n'

@@ -9,14 +9,19 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.shell_outline import Command, Outline, Unbalanced, outline_script
 from pvegen.document.source import Path
+from pvegen.document.toml import format_toml_value
+from pvegen.messages.catalogue import format_message
+from pvegen.messages.diagnostic import VerbatimText
 from pvegen.script.site_steps import DOCUMENTED_FUNCTIONS, PLAN_PREFIXES
 from pvegen.support import textfile
-from pvegen.tables.site_steps.commands import find_unplanned_changes, list_called_names
-from pvegen.tables.site_steps.model import SHELL_PREFIX
+from pvegen.tables.site_steps.calls import find_missing_tests, list_called_names, list_read_only_calls
+from pvegen.tables.site_steps.commands import CommandRules
+from pvegen.tables.site_steps.model import SHELL_PREFIX, SiteStep
 
 # The special built-in commands of POSIX that change the whole shell, and the regular ones that do.
 _SHELL_WIDE_COMMANDS = frozenset({"alias", "cd", "exec", "exit", "set", "trap", "ulimit", "umask"})
@@ -27,8 +32,18 @@ _ENVIRONMENT = frozenset({"PATH", "HOME", "TMPDIR"})
 # An error lists this many faulty lines, so that one check is enough for a script of ordinary length.
 _MOST_PLACES = 50
 _INTERNAL_FUNCTION = "site_step_calls_internal_function"
+_UNKNOWN_COMMAND = "site_step_runs_command_directly"
 # Names of this form are meant as functions of ours, even if they are misspelled.
 _DECLARATION = re.compile(r"(?:need|want|expect)_\w+")
+
+
+class _Fault(NamedTuple):
+    """An error's name, its line and the offending word. `declaration` is an entry of `read_only` that would end it."""
+
+    error_name: str
+    line: int
+    word: str
+    declaration: str = ""
 
 
 def check_site_steps(context: CheckContext) -> None:
@@ -36,50 +51,93 @@ def check_site_steps(context: CheckContext) -> None:
     for number, step in enumerate(context.description.step):
         if step.before and step.after:
             context.report("site_step_before_and_after", ("step", number, "after"), underline="key")
-        path: Path = ("step", number, "script")
-        if not context.is_valid(path):
-            continue
-
-        faults: dict[str, list[str]] = {}
-        for error_name, line, word in _find_faults(step.script.data):
-            advice = f" (nearest: {_suggest_function(word)})" if error_name == _INTERNAL_FUNCTION else ""
-            faults.setdefault(error_name, []).append(f"{word} in line {line}{advice}")
-        for error_name, places in faults.items():
-            shown = places if len(places) <= _MOST_PLACES else [*places[:_MOST_PLACES], "..."]
-            context.report(error_name, path, value=step.script.path, found=shown)
+        if context.is_valid(("step", number, "script")):
+            _check_script(context, ("step", number), step)
 
 
-def _find_faults(data: bytes) -> Iterator[tuple[str, int, str]]:
-    """Yield the error's name, the line and the offending word of each fault."""
+def _check_script(context: CheckContext, path: Path, step: SiteStep) -> None:
+    outline = _read_outline(step.script.data)
+    if isinstance(outline, _Fault):
+        _report_faults(context, path, step, [outline])
+        return
+
+    declarations = step.read_only if context.is_valid((*path, "read_only")) else ()
+    rules = CommandRules(outline, step.values or {}, declarations)
+    for index, declaration in enumerate(declarations):
+        if not rules.is_valid_declaration(declaration):
+            context.report("site_step_declares_too_much", (*path, "read_only", index), value=declaration)
+    _report_faults(context, path, step, list(_find_faults(outline, rules)))
+
+
+def _report_faults(context: CheckContext, path: Path, step: SiteStep, faults: list[_Fault]) -> None:
+    """Report each kind of fault once, with its places."""
+    for error_name in dict.fromkeys(fault.error_name for fault in faults):
+        own = [fault for fault in faults if fault.error_name == error_name]
+        places = list(dict.fromkeys(map(_format_place, own)))
+        shown = places if len(places) <= _MOST_PLACES else [*places[:_MOST_PLACES], "..."]
+        facts: dict[str, object] = {"value": step.script.path, "found": shown}
+        if error_name == _UNKNOWN_COMMAND:
+            facts["declaration"] = _offer_declaration(step, own[:_MOST_PLACES])
+        context.report(error_name, (*path, "script"), **facts)
+
+
+def _format_place(fault: _Fault) -> str:
+    advice = f" (nearest: {_suggest_function(fault.word)})" if fault.error_name == _INTERNAL_FUNCTION else ""
+    return f"{fault.word} in line {fault.line}{advice}"
+
+
+def _offer_declaration(step: SiteStep, faults: list[_Fault]) -> VerbatimText:
+    """Return the advice with the step's complete `read_only` line, or "" if no declaration can help."""
+    additions = [fault.declaration for fault in faults if fault.declaration]
+    if not additions:
+        return VerbatimText("")
+    entries = ", ".join(map(format_toml_value, dict.fromkeys([*step.read_only, *additions])))
+    return VerbatimText("\n" + format_message("site_steps", "declare", entries=entries))
+
+
+def _read_outline(data: bytes) -> Outline | _Fault:
+    """Return the outline of a script, or the fault that makes it unreadable."""
     try:
         text = textfile.decode_text(data)
     except UnicodeDecodeError as error:
         number = data.count(b"\n", 0, error.start) + 1
-        yield "site_step_not_plain_text", number, f"byte 0x{error.object[error.start]:02x}"
-        return
+        return _Fault("site_step_not_plain_text", number, f"byte 0x{error.object[error.start]:02x}")
 
     for number, line in enumerate(text.replace("\t", "").split("\n"), 1):
         if not line.isprintable():
             unprintable = next(character for character in line if not character.isprintable())
-            yield "site_step_not_plain_text", number, f"U+{ord(unprintable):04X}"
-            return
+            return _Fault("site_step_not_plain_text", number, f"U+{ord(unprintable):04X}")
 
     try:
-        outline = outline_script(text.removesuffix("\n") + "\n")
+        return outline_script(text.removesuffix("\n") + "\n")
     except Unbalanced as error:
-        yield "site_step_unclosed_quote", error.line, error.token
-        return
+        return _Fault("site_step_unclosed_quote", error.line, error.token)
 
+
+def _find_faults(outline: Outline, rules: CommandRules) -> Iterator[_Fault]:
+    """Yield the faults of a readable script. A command has at most one."""
     for number, name in _find_reserved_names(outline):
-        yield "site_step_uses_reserved_name", number, name
+        yield _Fault("site_step_uses_reserved_name", number, name)
     shell_wide = [(command.line, command.words[0]) for command in outline.commands if _changes_whole_shell(command)]
     for number, name in shell_wide:
-        yield "site_step_affects_whole_shell", number, name
+        yield _Fault("site_step_affects_whole_shell", number, name)
     internal = _find_internal_calls(outline)
     for number, name in internal:
-        yield _INTERNAL_FUNCTION, number, name
-    for number, name in sorted(set(find_unplanned_changes(outline, text)) - {*shell_wide, *internal}):
-        yield "site_step_runs_command_directly", number, name
+        yield _Fault(_INTERNAL_FUNCTION, number, name)
+    for number, name in find_missing_tests(outline, rules):
+        yield _Fault("site_step_lacks_test", number, name)
+
+    reported = {*shell_wide, *internal}
+    calls, output_files = list_read_only_calls(outline)
+    unknown = [
+        _Fault(_UNKNOWN_COMMAND, call.line, call.words[0], rules.suggest_declaration(call.words))
+        for call in calls
+        if not rules.may_run(call.words) and (call.line, call.words[0]) not in reported
+    ]
+    for file in output_files:
+        if not rules.may_write(file.name):
+            unknown.append(_Fault(_UNKNOWN_COMMAND, file.line, f">{file.name}"))
+    yield from sorted(unknown)
 
 
 def _find_internal_calls(outline: Outline) -> list[tuple[int, str]]:

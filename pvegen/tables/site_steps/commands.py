@@ -1,121 +1,98 @@
-"""Finds the commands of a [[step]] that could change a node during check, plan or verify.
+"""Decides whether a [[step]] may run a command outside apply: it is known to only read, or the step declares that.
 
-A command has one of three roles:
-
-- direct: the step runs it in every run. It must be known to only read.
-- test: it is a condition, a command substitution or the test of a documented function. It may be any program of the
-  site, but none that is known to change the node.
-- action: want_state or settle runs it, only in apply.
-
-The commands in a function have the role of its call.
+This catches mistakes in a step that its author means well. It is no sandbox: a variable may hide any argument.
 """
 
 from __future__ import annotations
 
 import re
-from collections import defaultdict
-from collections.abc import Iterator, Sequence
-from itertools import dropwhile
-from typing import Literal, NamedTuple
+from collections.abc import Mapping, Sequence
 
-from pvegen.describe.shell_outline import Command, Outline, OutputFile
+from pvegen.describe.shell_outline import Outline, Unbalanced, outline_script
 from pvegen.script.site_steps import DOCUMENTED_FUNCTIONS, PLAN_PREFIXES
-from pvegen.tables.site_steps.programs import is_known_to_change, is_known_to_read, unquote
+from pvegen.tables.site_steps import programs
+from pvegen.tables.site_steps.model import SHELL_PREFIX
+from pvegen.tables.site_steps.read_only_commands import TEMPORARY
 
-Role = Literal["direct", "test", "action"]
-
-# These functions run their arguments at once.
-_WRAPPERS = (*PLAN_PREFIXES, "works")
-# The number of arguments before the test command of a function, apart from "--fault ID TEXT".
-_ARGUMENTS_BEFORE_TEST = {"need": 2, "expect": 3, "leave_to_people": 3, "want_block": 3}
 _HARMLESS_FILES = ("/dev/null", "/dev/stdout", "/dev/stderr", "/dev/tty")
-_TEMPORARY_FILE = re.compile(r'(\w+)="?\$\(mktemp\b')
-_VARIABLE = re.compile(r"\$\{?(\w+)")
+_MKTEMP = re.compile(r'"?(\$\(|`)\s*mktemp\b[^;&|\n]*[)`]"?')
+# A variable, possibly followed by the rest of a path that stays below it.
+_PATH_IN_VARIABLE = re.compile(r"\$\{?(\w+)(?::\?)?\}?(?!.*\.\.)([./][\w./*-]*)?")
+_WHOLE_VARIABLE = re.compile(r'"?\$\{?(\w+)\}?"?')
+_QUOTED = re.compile(r"""'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)""", re.DOTALL)
 
 
-class Call(NamedTuple):
-    """A command that a step runs, itself or through a documented function."""
+def unquote(word: str) -> str:
+    """Return a word without the shell's quotes and escapes."""
 
-    line: int
-    words: Sequence[str]
-    role: Role
+    def get_text(quoted: re.Match[str]) -> str:
+        return quoted[1] or quoted[3] or re.sub(r'\\([$`"\\])', r"\1", quoted[2] or "")
 
-
-def list_called_names(outline: Outline) -> Iterator[tuple[int, str]]:
-    """Yield the line and the name of every command, including those in the arguments of documented functions."""
-    for command in outline.commands:
-        for call in _unwrap_call(Call(command.line, command.words, "direct")):
-            yield call.line, unquote(call.words[0])
+    return _QUOTED.sub(get_text, word)
 
 
-def find_unplanned_changes(outline: Outline, text: str) -> list[tuple[int, str]]:
-    """Return the line and the name of each command or redirection that could change the node outside apply."""
-    functions = {function.name for function in outline.functions}
-    temporary_files = set(_TEMPORARY_FILE.findall(text))
-    statements: dict[str, list[Command | OutputFile]] = defaultdict(list)
-    for command in outline.commands:
-        statements[command.function].append(command)
-    for file in outline.output_files:
-        statements[file.function].append(file)
+class CommandRules:
+    """The commands and files that one step may use outside apply. All words have their quotes, as in the script."""
 
-    def is_temporary(word: str) -> bool:
-        variable = _VARIABLE.match(unquote(word))
-        return variable is not None and variable[1] in temporary_files
+    def __init__(self, outline: Outline, values: Mapping[str, object], declarations: Sequence[str]) -> None:
+        assigned = {name for name, _ in outline.assignments}
+        self._temporary = assigned - {name for name, value in outline.assignments if not _MKTEMP.fullmatch(value)}
+        variables = {SHELL_PREFIX + name: str(value) for name, value in values.items()}
+        self._constants = {name: value for name, value in variables.items() if name not in assigned}
+        self._functions = {function.name for function in outline.functions}
+        self._declared = {tuple(self._expand(_split_declaration(declaration))) for declaration in declarations} - {()}
 
-    def is_allowed(call: Call) -> bool:
-        if call.role == "test":
-            return not is_known_to_change(call.words) or is_temporary(call.words[-1])
-        return unquote(call.words[0]) in (*DOCUMENTED_FUNCTIONS, *PLAN_PREFIXES) or is_known_to_read(call.words)
+    def may_run(self, words: Sequence[str]) -> bool:
+        """Return whether a command only reads. A function passes, because its commands are judged themselves."""
+        name = unquote(words[0])
+        if name in self._functions or name in (*DOCUMENTED_FUNCTIONS, *PLAN_PREFIXES):
+            return True
+        layers = programs.list_wrapped_commands(self._expand(words))
+        return any(map(self._is_declared, layers)) or programs.is_known_to_read(layers[-1])
 
-    def may_write(file: OutputFile, role: Role) -> bool:
-        return unquote(file.name) in _HARMLESS_FILES or (role == "test" and is_temporary(file.name))
+    def is_test(self, word: str) -> bool:
+        """Return whether a word can be the test of want_state, which gets no arguments."""
+        name = unquote(word)
+        return name in self._functions or name in ("true", "false") or self._is_declared(self._expand([word]))
 
-    found: set[tuple[int, str]] = set()
-    # The top level of the script is the function "".
-    pending: list[tuple[str, Role]] = [("", "direct")]
-    reached = set(pending)
-    while pending:
-        function, function_role = pending.pop()
-        for statement in statements[function]:
-            role = "test" if _is_test(statement, functions) else function_role
-            if isinstance(statement, OutputFile):
-                if not may_write(statement, role):
-                    found.add((statement.line, f">{statement.name}"))
-                continue
-            for call in _unwrap_call(Call(statement.line, statement.words, role)):
-                name = unquote(call.words[0])
-                if call.role == "action" or (name, call.role) in reached:
-                    continue
-                if name in functions:
-                    reached.add((name, call.role))
-                    pending.append((name, call.role))
-                elif not is_allowed(call):
-                    found.add((call.line, call.words[0]))
-    return sorted(found)
+    def may_write(self, file: str) -> bool:
+        """Return whether output may be redirected to a file."""
+        return self._expand([file])[0] in (*_HARMLESS_FILES, TEMPORARY)
+
+    def is_valid_declaration(self, declaration: str) -> bool:
+        """Return whether an entry of `read_only` names one command, and not everything that a program can do."""
+        words = self._expand(_split_declaration(declaration))
+        return bool(words) and programs.is_specific(words)
+
+    def suggest_declaration(self, words: Sequence[str]) -> str:
+        """Return the entry of `read_only` that covers just this command, or "" if there is none."""
+        declaration = " ".join(words)
+        return declaration if self.is_valid_declaration(declaration) else ""
+
+    def _is_declared(self, words: Sequence[str]) -> bool:
+        return any(tuple(words[: len(declared)]) == declared for declared in self._declared)
+
+    def _expand(self, words: Sequence[str]) -> list[str]:
+        """Return words without quotes, with the step's values, and with a marker for each temporary file."""
+        expanded = []
+        for word in words:
+            variable = _WHOLE_VARIABLE.fullmatch(word)
+            path = _PATH_IN_VARIABLE.fullmatch(word.replace('"', ""))
+            if variable and variable[1] in self._constants:
+                value = self._constants[variable[1]]
+                expanded += [value] if word.startswith('"') else value.split() or [""]
+            elif path and path[1] in self._temporary:
+                expanded.append(TEMPORARY)
+            else:
+                expanded.append(unquote(word))
+        return expanded
 
 
-def _is_test(statement: Command | OutputFile, functions: set[str]) -> bool:
-    """Before && or ||, only `works` and functions count as tests, because "COMMAND || true" is usually none."""
-    if isinstance(statement, Command) and statement.is_before_and_or:
-        return statement.is_in_condition or statement.words[0] == "works" or statement.words[0] in functions
-    return statement.is_in_condition
-
-
-def _unwrap_call(outer: Call) -> Iterator[Call]:
-    """Yield a call, and the calls that documented functions make of its arguments."""
-    pending = [outer]
-    while pending:
-        call = pending.pop()
-        if not call.words:
-            continue
-        yield call
-        name, arguments = unquote(call.words[0]), call.words[1:]
-        if name in _WRAPPERS:
-            pending.append(call._replace(words=list(dropwhile(_WRAPPERS.__contains__, arguments))))
-        elif name == "want_state":
-            pending += [Call(call.line, arguments[1:2], "test"), Call(call.line, arguments[2:], "action")]
-        elif name == "settle":
-            pending.append(Call(call.line, arguments[1:], "action"))
-        elif name in _ARGUMENTS_BEFORE_TEST:
-            fault_words = 3 if "--fault" in arguments[:1] else 0
-            pending.append(Call(call.line, arguments[fault_words + _ARGUMENTS_BEFORE_TEST[name] :], "test"))
+def _split_declaration(declaration: str) -> list[str]:
+    """Return the words of a simple command, or none if the text is anything else."""
+    try:
+        outline = outline_script(f"{declaration}\n")
+    except Unbalanced:
+        return []
+    words = outline.commands[-1].words if outline.commands else []
+    return words if " ".join(words).split() == declaration.split() else []

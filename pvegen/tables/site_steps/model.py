@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
-from pvegen.describe.model.kinds import FrozenMap, Kind, MapOf
+from pvegen.describe.model.kinds import FrozenMap, Kind, ListOf, MapOf
 from pvegen.describe.model.node_scope import declare_nodes_key
 from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
 
@@ -43,6 +43,14 @@ class SiteStep(Table):
         applied_to="shell variables of the step",
         example="{ limit = 60 }",
         default=None,
+    )
+    read_only: tuple[str, ...] = declare_toml_key(
+        ListOf(kinds.ANY_TEXT),
+        "Commands that pvegen does not know, and that change nothing. Give the first words of each, as the script has "
+        "them. The script may then run them outside `apply`.",
+        applied_to="no script; only the check of the step's commands",
+        example='["upsc", "ipmitool sensor list"]',
+        default=(),
     )
     before: str | None = declare_toml_key(
         _TABLE,

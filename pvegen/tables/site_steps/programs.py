@@ -1,87 +1,108 @@
-"""Knows which commands only read.
-
-This catches mistakes in a step that its author means well. It is no sandbox: a variable may hide any argument.
-"""
+"""Knows which commands only read. A command is a list of words without quotes."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import pairwise
 
-_SHELL_COMMANDS = """
-: [ break case cd continue done echo esac exit export false fi for getopts local printf pwd read readonly return set
-shift test true type ulimit umask unset wait
-"""
-_PROGRAMS = """
-base64 basename cat cksum cmp column comm cut df diff dirname dpkg-query du expr findmnt fold free getconf getent grep
-head id join jq ls lsblk lscpu lsmod lspci lsusb lvs md5sum modinfo mountpoint nl nproc od paste pgrep pidof printenv ps
-pveversion pvs readlink realpath rev seq sha1sum sha256sum sha512sum sleep stat systemd-detect-virt tac tail tr uname
-vgs wc which
-"""
-_ALWAYS_READING = frozenset((_SHELL_COMMANDS + _PROGRAMS).split())
+from pvegen.tables.site_steps import read_only_commands as known
 
-# Programs that can also write. Each pattern matches the arguments with which they only read, each after a space.
-_READING_ARGUMENTS = {
-    ".": r" (/etc/os-release|/usr/lib/os-release|/etc/default/[\w.-]+)",
-    # An awk program writes with system(), or with a redirection after print.
-    "awk": r"(?!.*system *\()(?!.*print[^;}]*[>|])(?!.*\| *getline)( -F\S*| -v| (?!-[-a-zA-Z])\S*)*",
-    "command": r" -[vV] \S+",
-    "date": r"( -u)?( \+.*)?",
-    "dpkg": r" (-[lLsS]|--print-architecture|--compare-versions)( .*)?",
-    "find": r"( -(L|a|o|not|i?name|path|type|m(in|ax)depth|mtime|newer|perm|size|user|empty|prune|print[0f]?)"
-    r"| (?!-[a-zA-Z])\S*)*",
-    "hostname": r"( -[dfiIs]| --fqdn)?",
-    "ip": r"( -\w+)* (a|addr|address|link|neigh|r|route|rule)( (show|list|get)( .*)?)?",
-    "pct": r" (list|config|status)( .*)?",
-    "pvecm": r" (status|nodes)",
-    "pvesh": r" (get|ls) .*",
-    "pvesm": r" (status|list|path)( .*)?",
-    "qm": r" (list|config|status)( .*)?",
-    "rpm": r" -q\w*( .*)?",
-    # A sed script writes with the command or flag "w FILE".
-    "sed": r"(?!.*(?:\b|[gp\d])[wW] +[/$])( -[nEerz]+| (?!-[-a-zA-Z])\S*)*",
-    "sort": r"( -[bfhnruV]+| -[kt]\S*| (?!-)\S*)*",
-    "sysctl": r"( -[ne]+)*( [\w.$/{}]+)+",
-    "systemctl": r"( -q| --[\w-]+)* (is-\w+|show|cat|status|list-[\w-]+)( .*)?",
-    "uniq": r"( -[cdiu]+)*",
-    "zfs": r" (get|list|version)( .*)?",
-    "zpool": r" (get|list|status)( .*)?",
-}
-
-# Commands whose purpose is a change. They are no test, wherever they are.
-_CHANGING = re.compile(
-    r"(chgrp|chmod|chown|cp|install|p?kill(?! -0)|ln|mkdir|mkfs\S*|mv|poweroff|reboot|rm|rmdir|shutdown|touch"
-    r"|truncate|umount|(user|group)(add|del|mod)|update-grub|update-initramfs"
-    r"|(apt|apt-get)( -[yq]+)* (install|remove|purge|update|upgrade|dist-upgrade)(?!.* (-s|--simulate|--dry-run)\b)"
-    r"|systemctl( --?\w+)* (start|stop|restart|reload|enable|disable|mask|unmask|daemon-reload)"
-    r"|(pct|pvesh|pvesm|qm|zfs|zpool) (add|create|delete|destroy|remove|set|start|stop)"
-    r"|sed( -\w+)* -i\S*|sysctl -w|tee( -a)? (?!/dev/)\S+)( .*)?",
-    re.DOTALL,
-)
 # Some patterns need quadratic time.
 _MAX_LENGTH = 10_000
+_MAX_WRAPPERS = 10
 _SYSTEM_FOLDER = re.compile(r"^(/usr)?/s?bin/")
+_PROGRAM_NAMES = {*known.ALWAYS_READING, *known.WITH_VERSION_OPTION, *known.READING_ARGUMENTS, "awk", "sed"}
+
+_AWK_OPTION = re.compile(r"-[Fv].*|--", re.DOTALL)
+_AWK_STRING = re.compile(r'"(?:[^"\\\n]|\\.)*"')
+# POSIX gives awk three ways to act: system(), a redirection of print, and a pipe to getline.
+_AWK_EFFECT = re.compile(r"system\s*\(|print[^;}]*[>|]|\|\s*getline")
+
+_SED_OPTION = re.compile(r"-[nErsuz]*e?|--quiet|--")
+_SED_ADDRESS = r"(?:\d+|\$\{\w+\}|\$|/(?:[^/\\]|\\.)*/I?)"
+_SED_COMMAND = re.compile(
+    rf"(?:{_SED_ADDRESS}(?:,\+?{_SED_ADDRESS})? *)?(?:! *)?"
+    r"(?:\{|[dDgGhHnNpPqQx=}] *(?![^\s;}])|[sy](.)(?:(?:(?!\1)[^\\]|\\.)*\1){2}[gipI\d]* *(?![^\s;}]))[\s;]*"
+)
+
+
+def list_wrapped_commands(words: Sequence[str]) -> list[Sequence[str]]:
+    """Return a command, followed by the one that it runs if it is a wrapper such as timeout, and so on."""
+    layers = [words]
+    while len(layers) < _MAX_WRAPPERS and (own_arguments := known.WRAPPERS.get(_get_name(words))) is not None:
+        words = _skip_arguments(words, own_arguments)
+        if not words or words[0].startswith("-"):
+            break
+        layers.append(words)
+    return layers
 
 
 def is_known_to_read(words: Sequence[str]) -> bool:
-    """Return whether a command changes nothing. The words have their quotes, as in the script."""
-    name, arguments = _split_command(words)
-    if name in _READING_ARGUMENTS:
-        return len(arguments) <= _MAX_LENGTH and re.fullmatch(_READING_ARGUMENTS[name], arguments) is not None
-    return name in _ALWAYS_READING
+    """Return whether a command changes nothing but temporary files."""
+    name, arguments = _get_name(words), _join_arguments(words)
+    if name in known.ALWAYS_READING or (arguments == " --version" and name in known.WITH_VERSION_OPTION):
+        return True
+    if len(arguments) > _MAX_LENGTH:
+        return False
+    if name == "awk":
+        return all(map(_is_reading_awk_argument, words[1:]))
+    if name == "sed":
+        return _is_reading_sed_command(words[1:])
+    if name in known.READING_ARGUMENTS and re.fullmatch(known.READING_ARGUMENTS[name], arguments):
+        return True
+    queries = known.QUERIES.get(name)
+    return queries is not None and re.fullmatch(queries.pattern, arguments) is not None
 
 
-def is_known_to_change(words: Sequence[str]) -> bool:
-    """Return whether a command is one of the system's usual ways to change something."""
-    return _CHANGING.fullmatch("".join(_split_command(words))) is not None
+def is_specific(words: Sequence[str], depth: int = 0) -> bool:
+    """Return whether the first words of a command say more than which program, or which of its subjects, it uses."""
+    words = list_wrapped_commands(words)[-1]
+    # python3.13 is python3.
+    name = re.sub(r"(?<=\d)\.\d+$", "", words[0].rpartition("/")[2])
+    runner_arguments = {**known.WRAPPERS, **known.INTERPRETERS}.get(name)
+    if runner_arguments is not None:
+        inner = _skip_arguments(words, runner_arguments)
+        return bool(inner) and not inner[0].startswith("-") and depth < _MAX_WRAPPERS and is_specific(inner, depth + 1)
+    if queries := known.QUERIES.get(name):
+        subject = " ".join(_skip_arguments(words, queries.options))
+        is_start_of_query = any(query.startswith(f"{subject} ") for query in queries.subcommands)
+        return not is_start_of_query and (bool(subject) or (len(words) > 1 and is_known_to_read(words)))
+    return len(words) > 1 or not (name in _PROGRAM_NAMES or name.startswith("$"))
 
 
-def unquote(word: str) -> str:
-    """Return a word without its quotes and backslashes."""
-    return re.sub(r"""['"\\]""", "", word)
+def _get_name(words: Sequence[str]) -> str:
+    return _SYSTEM_FOLDER.sub("", words[0])
 
 
-def _split_command(words: Sequence[str]) -> tuple[str, str]:
-    """Return the name of the program, and its arguments, each after one space."""
-    name, *arguments = map(unquote, words)
-    return _SYSTEM_FOLDER.sub("", name), "".join(f" {part}" for argument in arguments for part in argument.split())
+def _join_arguments(words: Sequence[str]) -> str:
+    """Return the arguments, each after one space. Their own white space becomes an underscore."""
+    return "".join(" " + re.sub(r"\s", "_", word) for word in words[1:])
+
+
+def _skip_arguments(words: Sequence[str], pattern: str) -> Sequence[str]:
+    """Return the words after the program's name and those of its first arguments that match a pattern."""
+    skipped = re.match(f"(?:{pattern})(?= |$)", _join_arguments(words))
+    return words[1 + skipped[0].count(" ") :] if skipped else words[1:]
+
+
+def _is_reading_awk_argument(word: str) -> bool:
+    if word.startswith("-"):
+        return _AWK_OPTION.fullmatch(word) is not None
+    return _AWK_EFFECT.search(_AWK_STRING.sub('""', word)) is None
+
+
+def _is_reading_sed_command(arguments: Sequence[str]) -> bool:
+    options = [word for word in arguments if word.startswith("-")]
+    if not all(map(_SED_OPTION.fullmatch, options)):
+        return False
+    scripts = [word for option, word in pairwise(arguments) if re.fullmatch(r"-\w*e", option)]
+    operands = [word for word in arguments if not word.startswith("-")]
+    return all(map(_is_reading_sed_script, scripts or operands[:1]))
+
+
+def _is_reading_sed_script(script: str) -> bool:
+    position = len(script) - len(script.lstrip())
+    while command := _SED_COMMAND.match(script, position):
+        position = command.end()
+    return position == len(script)

@@ -94,8 +94,8 @@ def test_only_the_named_nodes_have_the_step_and_its_functions(tmp_path: Path) ->
 
 @pytest.mark.not_quick
 def test_a_baseline_with_refused_commands_is_still_rendered(tmp_path: Path) -> None:
-    path = str(write_description(tmp_path, "want_user anna@pve\nrm -r /srv/old\n"))
-    assert [one.code for one in load_description(path).diagnostics] == ["PVE066", "PVE065"]
+    path = str(write_description(tmp_path, "want_user anna@pve\nwant_state a make\n: `for n in a; do rm $n; done`\n"))
+    assert [one.code for one in load_description(path).diagnostics] == ["PVE066", "PVE067", "PVE065"]
     baseline = load_description(path, as_baseline=True).view
     assert baseline is not None and "want_user anna@pve" in render(baseline)[0].head
 
@@ -103,7 +103,7 @@ def test_a_baseline_with_refused_commands_is_still_rendered(tmp_path: Path) -> N
 @pytest.mark.not_quick
 def test_a_script_has_every_documented_function_that_its_step_calls(tmp_path: Path) -> None:
     for name in (*DOCUMENTED_FUNCTIONS, *PLAN_PREFIXES):
-        assert f"\n{name}() " in render(load_view(tmp_path, name))[0].text
+        assert f"\n{name}() " in render(load_view(tmp_path, name + " true" * 4))[0].text
 
 
 TABLES = """

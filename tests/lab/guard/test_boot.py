@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
-from helpers.site_step_support import format_hidden_change
+from helpers.site_step_support import HIDDEN_CHANGE, format_hidden_change
 from scripts import support
 from scripts.support import Run
 from scripts.tap import parse
@@ -126,7 +126,8 @@ def test_a_file_that_locks_out_root_is_refused(node: BootNode) -> None:
 
 def test_boot_files_that_a_site_step_has_broken_are_built_again(node: BootNode, tmp_path: Path) -> None:
     (tmp_path / "harm.sh").write_text(format_hidden_change(HARMFUL_CODE))
-    view = workstation.load_view_from_text(f'{NODE}[[step]]\nname = "harm"\nscript = "harm.sh"\n', tmp_path)
+    step = f'[[step]]\nname = "harm"\nscript = "harm.sh"\n{HIDDEN_CHANGE}'
+    view = workstation.load_view_from_text(NODE + step, tmp_path)
     node.put(support.PLACE, workstation.render_scripts(view)[0].text)
     reverted = run_over_ssh(node, "apply --only site-harm").expect(1)
     assert reverted.failure_ids == ["condition.reverted"] and "renames it to lan0" in reverted.stdout, reverted

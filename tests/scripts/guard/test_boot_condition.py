@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
-from helpers.site_step_support import format_hidden_change
+from helpers.site_step_support import HIDDEN_CHANGE, format_hidden_change
 from sandbox import Sandbox
 from sandbox.boot_layouts import ESPS, LAYOUTS, ZFS_ROOT
 from sandbox.iso import VARIANTS
@@ -40,7 +40,8 @@ def run_step(box: Sandbox, tables: str, step: str, *call: str) -> Run:
 
 def run_site_step(box: Sandbox, folder: Path, commands: str, call: str) -> Run:
     (folder / "site.sh").write_text(format_hidden_change(commands))
-    view = workstation.load_view_from_text(f'{support.PLAIN}[[step]]\nname = "own"\nscript = "site.sh"\n', folder)
+    step = f'[[step]]\nname = "own"\nscript = "site.sh"\n{HIDDEN_CHANGE}'
+    view = workstation.load_view_from_text(support.PLAIN + step, folder)
     box.put(support.PLACE, workstation.render_scripts(view)[0].text)
     return support.run(box, call, "--only", "site-own")
 

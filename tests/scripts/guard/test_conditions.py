@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from helpers.account_support import make_key
-from helpers.site_step_support import format_hidden_change
+from helpers.site_step_support import HIDDEN_CHANGE, format_hidden_change
 from sandbox import Sandbox
 
 from scripts import support
@@ -43,7 +43,7 @@ def box() -> Iterator[Sandbox]:
 
 def install_site_step(box: Sandbox, folder: Path, code: str) -> None:
     """Installs a script whose step runs this code in apply, without any function of the runtime."""
-    install_script(box, folder, format_hidden_change(code))
+    install_script(box, folder, format_hidden_change(code), f"\n{HIDDEN_CHANGE}")
 
 
 def can_log_in(box: Sandbox, user: str = "root") -> bool:

@@ -60,7 +60,7 @@ def test_a_step_is_planned_applied_verified_and_rolled_back(box: Sandbox, tmp_pa
     "line", ["if eval run mark touch /root/marked; then :; fi", "want_state marked site_missing touch /root/marked"]
 )
 def test_a_command_without_a_test_is_refused(box: Sandbox, tmp_path: Path, line: str) -> None:
-    install_script(box, tmp_path, line)
+    install_script(box, tmp_path, line, '\nread_only = ["eval run mark", "site_missing"]')
     support.run(box, "check", *ONLY).expect(78)
     assert not box.exists("/root/marked")
 

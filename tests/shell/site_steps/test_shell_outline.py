@@ -7,6 +7,7 @@ import subprocess
 
 import pytest
 from helpers.properties import limit_examples
+from helpers.site_step_support import SHELL_PLACES
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -69,6 +70,7 @@ def test_any_text_is_outlined_or_reported(tokens: list[str]) -> None:
         ("cat <<END\n END", "<<END"),
         ("}\nrm x\nf() {", "}"),
         ("f() {", "{"),
+        ("echo `a", "`"),
         ("echo \\", "\\"),
         ('"${a:-' * MAX_NESTING * 10, '"'),
     ],
@@ -87,34 +89,38 @@ def test_case_patterns_and_here_documents_are_not_commands() -> None:
     assert [file.name for file in outline.output_files] == ["x"]
 
 
-# Each runs BODY once. The first value says whether BODY is a condition, and the second whether it is in a function.
-PLACES = {
-    "if\nBODY\nthen :; fi": (True, False),
-    "if false; then :; elif\nBODY\nthen :; fi": (True, False),
-    "while\nBODY\ndo break; done": (True, False),
-    ": $(\nBODY\n)": (True, False),
-    "if true; then\nBODY\nfi": (False, False),
-    "if false; then :; else\nBODY\nfi": (False, False),
-    "if if :; then :; fi then\nBODY\nfi": (False, False),
-    "set -- a; for _ do\nBODY\ndone": (False, False),
-    "case $(echo a) in (a)\nBODY\n;; esac": (False, False),
-    "(\nBODY\n)": (False, False),
-    "{ { :; } }\nBODY": (False, False),
-    "NAME() {\nBODY\n}\nNAME": (False, True),
-    "NAME()\n(\nBODY\n)\nNAME": (False, True),
-}
+# Each runs BODY once. Those with NAME put it into a function.
+PLACES = (
+    "if\nBODY\nthen :; fi",
+    "if false; then :; elif\nBODY\nthen :; fi",
+    "while\nBODY\ndo break; done",
+    ": $(\nBODY\n)",
+    "if true; then\nBODY\nfi",
+    "if false; then :; else\nBODY\nfi",
+    "if if :; then :; fi then\nBODY\nfi",
+    "set -- a; for _ do\nBODY\ndone",
+    "case $(echo a) in (a)\nBODY\n;; esac",
+    "(\nBODY\n)",
+    "{ { :; } }\nBODY",
+    "NAME() {\nBODY\n}\nNAME",
+    "NAME()\n(\nBODY\n)\nNAME",
+)
 
 
 @limit_examples(60)
-@given(st.lists(st.sampled_from(list(PLACES)), max_size=5))
-def test_the_outline_has_the_function_and_the_condition_around_a_command(places: list[str]) -> None:
-    code, function, is_in_condition = "BODY", "", False
+@given(st.lists(st.sampled_from(PLACES), max_size=5))
+def test_the_outline_has_the_function_around_a_command(places: list[str]) -> None:
+    code, function = "BODY", ""
     for number, place in enumerate(places):
         code = code.replace("BODY", place.replace("NAME", f"f{number}"))
-        is_condition, is_function = PLACES[place]
-        is_in_condition = is_condition or (is_in_condition and not is_function)
-        function = f"f{number}" if is_function else function
+        function = f"f{number}" if "NAME" in place else function
     code = code.replace("BODY", "printf inner >&3") + "\nprintf outer\n"
     assert run_shell(f"exec 3>&1\n{code}") == "innerouter"
-    found = [(one.function, one.is_in_condition) for one in outline_script(code).commands if one.words[0] == "printf"]
-    assert found == [(function, is_in_condition), ("", False)]
+    assert [one.function for one in outline_script(code).commands if one.words[0] == "printf"] == [function, ""]
+
+
+@pytest.mark.parametrize("place", SHELL_PLACES)
+def test_the_shell_runs_the_command_in_each_place_that_the_outline_finds(place: str) -> None:
+    code = place.replace("COMMAND", "site_report") + "\n"
+    assert run_shell(f"exec 3>&1 >/dev/null\nsite_report() {{ printf ran >&3; }}\n{code}\nwait") == "ran"
+    assert ["site_report"] in [command.words for command in outline_script(code).commands]

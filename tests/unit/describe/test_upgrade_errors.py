@@ -21,7 +21,7 @@ realm = [
 ]
 """,
     "jobs": b"@daily /bin/date +%F\r\n" * 2,
-    "step.sh": b"want_directory /srv/a\n" + b"touch /srv/b\n" * 7,
+    "step.sh": b"want_directory /srv/a\n" + b"touch /srv/b\n" * 7 + b"want_state a make\n",
 }
 SETTINGS = r"""
 include = ["empty.toml", "realms.toml"]
