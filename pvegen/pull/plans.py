@@ -76,6 +76,17 @@ def is_undone_by(changes: Iterable[Change], undo: Undo) -> bool:
     )
 
 
+def is_restored_by(change: Change, step: str, name: str) -> bool:
+    """Return whether a planned change brings back the object or host entry that this step has removed."""
+    if change.object == name:
+        return change.kind != "removal"
+    if change.step != step:
+        return False
+    additions = [line for line in change.details if line.startswith(("+", "run "))]
+    words = _split_words(_OBJECT_KIND.sub("", name).removeprefix("management/"))
+    return any(words <= _split_words(line) for line in additions)
+
+
 def _names_entry(change: Change, table: str, name: str) -> bool:
     """Return whether a change has the ID of an entry of a host table, such as the path in "file[/etc/motd]"."""
     entry_id = _HOST_ENTRY_ID.search(name)

@@ -40,8 +40,8 @@ def filter_described(removals: Sequence[ConsoleRemoval], view: View) -> list[Con
 
 def filter_uncommitted_removals(
     removals: Sequence[ConsoleRemoval], path: Path, view: View, targets: Targets
-) -> list[ConsoleRemoval]:
-    """Return the removals that no commit has made. Without a complete git history, there are none.
+) -> list[ConsoleRemoval] | None:
+    """Return the removals that no commit has made, or None without a complete git history.
 
     A node remembers a removal for years, so all commits are searched, the newest first.
     """
@@ -49,7 +49,9 @@ def filter_uncommitted_removals(
         return []
     try:
         commits = list_description_commits(path, view, targets, "--topo-order")
-        uncommitted = set(removals) if commits else set()
+        if not commits:
+            return None
+        uncommitted = set(removals)
 
         # A commit has made a removal if it lacks an object that its parent describes. A commit with an invalid
         # description is skipped: its children are compared with its parents.
@@ -65,7 +67,7 @@ def filter_uncommitted_removals(
             for parent in parents:
                 missing_in_children.setdefault(parent, set()).update(missing)
     except (OSError, subprocess.TimeoutExpired):
-        return []
+        return None
     return [removal for removal in removals if removal in uncommitted]
 
 

@@ -6,12 +6,14 @@ is an item of a node's plan. A host table, such as [[account]], configures a nod
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from pvegen.node_output.plans.parser import Change
 from pvegen.pull.entries import Settings, load_rules
 from pvegen.pull.history import Setting, Undo
-from pvegen.pull.plans import is_undone_by
+from pvegen.pull.plans import is_restored_by, is_undone_by
+from pvegen.remote.apply_record import ConsoleRemoval
 from pvegen.tables.pull_rules import Entry, Values
 
 # For keys of host tables, the values that are known to give no further access. None is a deleted key or list item, True
@@ -28,6 +30,7 @@ _NARROWING_VALUES: dict[tuple[str, str], tuple[object, ...]] = {
     ("bundle", "signers"): (None,),
     ("web", "deny"): (True,),
 }
+_BLOCKING_RULE = re.compile(r"^firewall/.*/(IN|OUT|FORWARD)_(\w+\()?(DROP|REJECT)")
 
 
 def widens_access(undo: Undo, changes: Sequence[Change], applied: Settings, described: Settings) -> bool:
@@ -44,6 +47,14 @@ def widens_access(undo: Undo, changes: Sequence[Change], applied: Settings, desc
     after = _undo_key(before, undo) if key and before else described.get(table, {}).get(name, {})
     new_access = load_rules()[table].list_new_access(_as_entry(undo.setting, before), _as_entry(undo.setting, after))
     return any(new_access)
+
+
+def restores_access(removal: ConsoleRemoval, changes: Sequence[Change]) -> bool:
+    """Return whether one of the planned changes may give access by bringing back what was removed at a console."""
+    if _BLOCKING_RULE.search(removal.name):
+        return False
+    access_changes = [change for change in changes if "changes-access" in change.mark_names]
+    return any(is_restored_by(change, removal.step, removal.name) for change in access_changes)
 
 
 def _undo_key(values: Values, undo: Undo) -> Values:

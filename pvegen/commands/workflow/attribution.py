@@ -21,6 +21,7 @@ from pvegen.commands.workflow.request import Request
 from pvegen.comparison.deleted_keys import find_kept_key
 from pvegen.describe.derivation.views import View
 from pvegen.messages.errors import UserError
+from pvegen.node_output.plans.parser import Change as PlannedChange
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.pull import pull_message
 from pvegen.pull.changes import Change, Differences
@@ -33,7 +34,7 @@ from pvegen.pull.removals import filter_described, filter_uncommitted_removals, 
 from pvegen.pull.report import format_time, join_names, list_undo_lines
 from pvegen.pull.snapshot import Snapshot, take_snapshot
 from pvegen.pull.steps import is_applied_by
-from pvegen.pull.widening import widens_access
+from pvegen.pull.widening import restores_access, widens_access
 from pvegen.remote.apply_record import ConsoleRemoval
 from pvegen.remote.nodes import Node
 from pvegen.tables.dropped_object import DroppedObject
@@ -87,17 +88,23 @@ class Attribution:
         return []
 
     def list_unverifiable_widenings(self, plans: Collection[SavedPlan]) -> list[str]:
-        """Return the entries whose access the plans widen by undoing another folder's apply, if git has no history."""
-        if self._uncommitted_undos is not None:
-            return []
+        """Return the entries whose access the plans widen by undoing another's change, if git has no history."""
         planned = [change for plan in plans for change in plan.changes]
+        names = []
+        if self._uncommitted_undos is None:
+            names += self._name_widening_undos(planned)
+        if self._uncommitted_removals is None:
+            names += name_removals([removal for removal in self._undone_removals if restores_access(removal, planned)])
+        return list(dict.fromkeys(names))
+
+    def _name_widening_undos(self, planned: Sequence[PlannedChange]) -> list[str]:
         described = list_settings(self._view.description)
         names = []
         for undo in self._foreign_undos:
             last_apply = self.records.history[-1] if undo.apply in self.records.history else undo.apply
             if widens_access(undo, planned, last_apply.settings, described):
                 names.append(undo.setting.name)
-        return list(dict.fromkeys(names))
+        return names
 
     def list_kept_keys(self) -> list[DroppedObject]:
         """Return the keys of the last apply that the description lacks, and whose options still have a value.
@@ -228,13 +235,22 @@ class Attribution:
         return self._uncommitted_undos or []
 
     @cached_property
-    def _unseen_removals(self) -> list[ConsoleRemoval]:
-        """The removals at a console that the selected steps would undo, and that this clone has never had."""
-        path, step = Path(self._request.file), self._request.step
+    def _undone_removals(self) -> list[ConsoleRemoval]:
+        """The removals at a console that the selected steps would undo, and that this folder has not applied."""
+        folder, step = Path(self._request.file).parent, self._request.step
         selected = [
-            removal for removal in self.records.list_unseen_removals(path.parent) if not step or removal.step == step
+            removal for removal in self.records.list_unseen_removals(folder) if not step or removal.step == step
         ]
-        return filter_uncommitted_removals(filter_described(selected, self._view), path, self._view, self._targets)
+        return filter_described(selected, self._view)
+
+    @cached_property
+    def _uncommitted_removals(self) -> list[ConsoleRemoval] | None:
+        """Those that this clone has never had. None if git's history is shallow or missing."""
+        return filter_uncommitted_removals(self._undone_removals, Path(self._request.file), self._view, self._targets)
+
+    @property
+    def _unseen_removals(self) -> list[ConsoleRemoval]:
+        return self._uncommitted_removals or []
 
     def _format_drift(self, key: str, changes: Sequence[Change]) -> Iterator[str]:
         if changes:

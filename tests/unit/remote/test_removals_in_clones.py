@@ -15,6 +15,7 @@ from helpers.scripted_workflow_support import NOW, Site, list_written_records, m
 
 from pvegen.commands.workflow.application import Application, Approval
 from pvegen.commands.workflow.records import ClusterRecords
+from pvegen.node_output.plans.parser import Change
 from pvegen.pull import history, pull_message
 from pvegen.pull.record import Record, format_record
 from pvegen.pull.removals import filter_described, name_removals
@@ -108,3 +109,26 @@ def test_a_clone_is_not_called_behind_if_git_fails(
     monkeypatch.setattr(history, "run_git", Mock(side_effect=error))
     assert history.filter_uncommitted(*arguments) is None
     assert explain(site) == []
+
+
+RULE = "IN {} -p tcp -dport 23"
+
+
+@pytest.mark.parametrize(
+    ("action", "planned", "is_refused"),
+    [("ACCEPT", "ACCEPT", True), ("ACCEPT", "REJECT", False), ("DROP", "DROP", False)],
+)
+def test_without_a_history_only_the_return_of_access_is_refused(
+    site: Site, action: str, planned: str, is_refused: bool
+) -> None:
+    name = f"firewall/rule/{RULE.format(action).replace(' ', '_')}"
+    lines = f"pvegen-removal cluster 1a2b firewall {name}\npvegen-record {NOW} other\n"
+    site.pve1.answer("read_record", succeed(lines + format_record(make_record("")).decode()))
+    tables = table("[firewall]", management=["10.0.5.0/24"])
+    tables += table("[[firewall.rule]]", type="in", action=action, proto="tcp", dport="23")
+    change = Change(
+        "firewall", "object", "firewall", "", ("changes-access",), (), (f"+[rules] {RULE.format(planned)}",)
+    )
+
+    attribution = site.deploy(tables).get_attribution(NAMES)
+    assert attribution.list_unverifiable_widenings([Mock(changes=[change])]) == [name] * is_refused
