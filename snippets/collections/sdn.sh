@@ -11,6 +11,8 @@
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
     if [ "$phase" = need ]; then return 0; fi
+    # A custom step has changed the SDN on this node.
+    case $step in site-*) set_maker "$node" ;; esac
     thing={{ m("sdn.running") }} thing_lacks='' thing_ran=''
     if [ -z "$makes" ] && [ -n "$new_membership" ]; then conditionally reload_own_network; fi
     in_its_cluster sdn || return 0

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
+from scripts import support
 from scripts.nodes import Nodes, describe_nodes, describe_plain_nodes
 from scripts.plan_support import make_plan, parse_changes
 
@@ -140,3 +143,28 @@ def test_a_version_raised_by_another_nodes_boot_fails_verify_only_if_sdn_changed
             "the SDN configuration is not active on: pve2"
             in nodes.call("pve2", "verify", "--only", "sdn-running").expect(1).stdout
         )
+
+
+def test_a_custom_step_activates_the_sdn_only_by_a_plan(tmp_path: Path) -> None:
+    script = (
+        'site_has_zone() { grep -q -s "simple: own" /etc/pve/sdn/zones.cfg; }\n'
+        "want_state 'zone own' site_has_zone pvesh create /cluster/sdn/zones --zone own --type simple\n"
+        "want_sdn_running\n"
+    )
+    (tmp_path / "zone.sh").write_text(script, "utf-8")
+    step = '[[step]]\nname = "zone"\nscript = "zone.sh"\n'
+    support.use_source_folder(tmp_path)
+    with Nodes(describe_plain_nodes("pve-9", 1, tables=step), system="pve-9:iso-lvm") as nodes:
+        box, only = nodes["pve1"], ("--only", "site-zone")
+        nodes.call("pve1", "plan", "/root/plan", *only).expect(2)
+        assert "\nchange site-zone removal sdn/draft-status\n" in box.read("/root/plan")
+
+        box.run("pvesh create /cluster/sdn/zones --zone draft --type simple").check()
+        nodes.apply("pve1", "--plan", "/root/plan", *only).expect(78)
+        box.run("pvesh delete /cluster/sdn/zones/draft").check()
+        nodes.apply("pve1", "--plan", "/root/plan", *only).expect(0)
+        assert '"own"' in box.read("/etc/pve/sdn/.running-config")
+
+        box.run("pvesh create /cluster/sdn/zones --zone draft --type simple").check()
+        assert "sdn/draft-status # TODO by plan" in nodes.apply("pve1", *only).expect(0).stdout
+        assert '"draft"' not in box.read("/etc/pve/sdn/.running-config")
