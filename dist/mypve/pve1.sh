@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='aa7553e3f2e4d39c2483e6b16b3e30c147f2f5be13214e54bf40a2927b16cd66'
+digest='4dac9a72b7f5702073743dc913cc11135a09eb50909158eebfce6b948a3db2ab'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -460,6 +460,7 @@ exclusive_rules=''
 #   root-login                    Root login over SSH
 #   san-paths            changes  The paths to the SAN devices below the enabled storages
 #   sdn                           Software-defined networks
+#   stated-keys          changes  Deleted keys that have left an unsafe value
 #   storage-health       changes  Whether this node can use the storages of the cluster
 #   sysconfig                     ALT's settings in /etc/sysconfig, and its example configuration for corosync
 #   time-source                   The node's time source
@@ -3808,7 +3809,7 @@ is_api_port_rejected() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 02281c00c7d072a0d3c54f847a7d011a17915f41feff7e884a0deb11a87aa8e5
+# CHAPTER objects f68362a1d9ffd5f38be55479ea88c33d0e849339c32bff97be48e3fdace3fa65
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -3912,6 +3913,7 @@ want_thing() {
     # This sets $unset_words to a word unset:KEY for each option that was deleted from the description.
     find_deleted_keys "$@"
     find_reset_keys "$@"
+    expect_stated_options "$@"
     # shellcheck disable=SC2086 # split into words on purpose
     set -- "$@" $unset_words
     if [ -n "$pending_resets" ]; then reconcile_with_resets "$@"; else reconcile_thing "$@"; fi
@@ -4611,6 +4613,23 @@ report_withheld_resets() {
     report_waiting_removal "$thing/$reset_names" 'return the deleted key to its default' \
         --fault "thing.not_reset|thing=$thing|options=$reset_names" "$thing still has the value of a deleted key: $reset_names" \
         diff "$thing_lacks" help "To keep the value, describe it again. Otherwise reset it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE"
+}
+
+# expect_stated_options WORD...: calls expect_stated_key for each option of $thing that can have an unsafe value.
+expect_stated_options() {
+    case $step:$thing in
+        site-*) return 0 ;;
+        *:'storage/'*) judged_options='shared smbversion' ;;
+        *:'realm/'*) judged_options='groups_claim groups-autocreate sslversion' ;;
+        *:'job/'*) judged_options='script' ;;
+        *:'status.cfg/'*) judged_options='influxdbproto otel-protocol' ;;
+        *:'notifications.cfg/'*) judged_options='mode disable' ;;
+        *) return 0 ;;
+    esac
+    for judged_option in $judged_options; do
+        find_stated_value "$judged_option" "$@"
+        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" cluster_values "$thing" "$judged_option"
+    done
 }
 
 # --- Reading the options of cluster objects from /etc/pve, in one spelling for all versions of Proxmox VE
@@ -5846,11 +5865,13 @@ record_san_paths() {
 # also activates any pending interfaces.new, and does not report its result.
 # $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
 # $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
-# CHAPTER sdn d41e776f854ec5c37cf0469b7e2549722890562ed6e65c39916d489f4cecffa7
+# CHAPTER sdn 1a82add6e28174d1d540247cd0f9ab2d2acf344b7b50d0ec0af2718a1b2e046f
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
     if [ "$phase" = need ]; then return 0; fi
+    # A custom step has changed the SDN on this node.
+    case $step in site-*) set_maker "$node" ;; esac
     thing='the active SDN configuration' thing_lacks='' thing_ran=''
     if [ -z "$makes" ] && [ -n "$new_membership" ]; then conditionally reload_own_network; fi
     in_its_cluster sdn || return 0
@@ -6137,6 +6158,93 @@ activate_sdn_drafts() {
     activation_status=$?
     removed_part=''
     return "$activation_status"
+}
+
+# ---------------------------------------------------------------------------
+# Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
+# $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
+# CHAPTER stated-keys 5ca82b75c50ff6c60a08a481c1d552d44f18b3499e032b93a9fd1dfde1bc365c
+
+# expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
+# command prints is still unsafe. DESCRIBED is its described value, or empty.
+expect_stated_key() {
+    if [ "$phase" = need ] || [ -n "${secret:-}" ]; then return 0; fi
+    stated_subject=$1 stated_key=$2 stated_value=$3
+    shift 3
+    stated_line="$stated_subject ${stated_key##*.}"
+    if [ -z "${unsafe_keys:-}" ]; then unsafe_keys=$line_break$(cat "$(existing "$state_dir/unsafe-keys")")$line_break; fi
+    case $unsafe_keys in
+        *"$line_break$stated_line$line_break"*) was_unsafe=yes ;;
+        *) was_unsafe='' ;;
+    esac
+    if [ -n "$stated_value" ]; then
+        kept_value=$stated_value
+    elif [ -z "$was_unsafe" ] || ! kept_value=$("$@"); then
+        return 0
+    fi
+    if is_safe_value "$stated_key" "$kept_value"; then
+        if [ -n "$was_unsafe" ] && is_applying; then forget_unsafe_key "$stated_line"; fi
+    elif [ -z "$stated_value" ]; then
+        report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
+    elif [ -z "$was_unsafe" ] && is_applying; then
+        record_unsafe_key "$stated_line"
+    fi
+}
+
+# find_stated_value KEY WORD...: sets $found_stated_value to the value of the word KEY=VALUE, or to ''.
+find_stated_value() {
+    stated_name=$1 found_stated_value=''
+    shift
+    for stated_word in "$@"; do
+        case $stated_word in "$stated_name"=* | "$stated_name"[:?]=*) found_stated_value=${stated_word#*=} ;; esac
+    done
+}
+
+# is_safe_value KIND.KEY VALUE: returns whether the value is known to give no access, and to weaken nothing.
+is_safe_value() {
+    for safe_pattern in \
+        'file.mode=[0-7][0145][0145]' file.owner=root file.owner=0 file.group=root file.group=0 \
+        dataset.sync=standard dataset.sync=always 'ceph.pool.size=[2-9]' ceph.pool.size=10 \
+        'ceph.pool.min_size=[2-9]' ceph.pool.min_size=10 storage.shared= storage.shared=0 \
+        storage.smbversion= storage.smbversion=default 'storage.smbversion=3*' realm.groups_claim= \
+        realm.groups-autocreate= realm.groups-autocreate=0 realm.sslversion= \
+        'realm.sslversion=tlsv1_[23]' job.script= status.cfg.influxdbproto= \
+        status.cfg.influxdbproto=udp status.cfg.influxdbproto=https status.cfg.otel-protocol= \
+        status.cfg.otel-protocol=https notifications.cfg.mode= notifications.cfg.mode=tls \
+        notifications.cfg.mode=starttls notifications.cfg.mode=all notifications.cfg.mode=any \
+        notifications.cfg.disable= notifications.cfg.disable=0 notifications.cfg.disable=false; do
+        # shellcheck disable=SC2254 # it is a pattern
+        case $1=$2 in $safe_pattern) return 0 ;; esac
+    done
+    return 1
+}
+
+# report_unsafe_value SUBJECT KEY VALUE: reports the manual task.
+report_unsafe_value() {
+    unsafe_advice="Describe $2 again, with the value that it should have, or set a safe value manually."
+    if is_verifying; then
+        failed --fault "stated.unsafe|subject=$1|key=$2" "$1: $2 is no longer described, but keeps a value that may be unsafe" found "$2 = $3" help "$unsafe_advice"
+    else
+        report_task --fault "stated.unsafe|subject=$1|key=$2" "$1: $2 is no longer described, but keeps a value that may be unsafe" "TODO by hand: "'describe the value that it should have'
+        detail found "$2 = $3" help "$unsafe_advice"
+    fi
+}
+
+# record_unsafe_key LINE: adds a line to the record. It comes before the change, so that an interrupted run has it too.
+record_unsafe_key() {
+    unsafe_keys=$unsafe_keys$1$line_break
+    save_unsafe_keys
+}
+
+# forget_unsafe_key LINE: deletes a line from the record.
+forget_unsafe_key() {
+    unsafe_keys=${unsafe_keys%%"$line_break$1$line_break"*}$line_break${unsafe_keys#*"$line_break$1$line_break"}
+    save_unsafe_keys
+}
+
+# save_unsafe_keys: writes the record.
+save_unsafe_keys() {
+    save "$state_dir/unsafe-keys" "$(printf '%s' "$unsafe_keys" | sed '/^$/d')$line_break"
 }
 
 # ---------------------------------------------------------------------------

@@ -76,7 +76,7 @@ def judge_deleted_key(old: Description, path: Path, new: View) -> DroppedObject 
         fate = _JOB_FATES[key]
     elif is_unset_if_deleted(table_name, key):
         fate = Fate.UNSET
-    elif is_reset_if_deleted(table_name, key):
+    elif is_reset_if_deleted(table_name, key) or (table_name, key) == ("firewall.ipset", "cidr"):
         fate = Fate.RESET
     elif _get_table(old, path[:-1]).KEYS[key].is_unmanaged_if_omitted:
         return _describe_kept_key(old, path)

@@ -15,7 +15,7 @@ _FIREWALL_FILES = {"firewall": "cluster", "node.firewall": "node"}
 
 @cache
 def load_deleted_keys() -> dict[str, Any]:
-    """Return the tables `unset`, `reset`, `removed`, `kept` and `undone_by`."""
+    """Return the tables `unset`, `reset`, `removed`, `kept`, `safe` and `undone_by`."""
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "deleted_keys.toml"), "rb") as file:
         return parse_toml_cached("deleted_keys", file.read())
 
@@ -58,6 +58,31 @@ def list_firewall_defaults() -> list[str]:
             option, _, default = reset.partition("=")
             lines.append(f"@default {file} {option} {default}".rstrip())
     return lines
+
+
+def list_judged_options() -> dict[str, list[str]]:
+    """Return the objects' options that must not keep an unsafe value, by the prefix of the objects' names in plans."""
+    tables = load_deleted_keys()["safe"]
+    return {
+        _get_prefix(table): [_name_option(table, key) for key in keys]
+        for table, keys in tables.items()
+        if table in load_removal_kinds()
+    }
+
+
+def format_safe_values() -> list[str]:
+    """Return the shell patterns of all safe values, such as "file.owner=root"."""
+    found: list[str] = []
+    for table, keys in load_deleted_keys()["safe"].items():
+        kind = _get_prefix(table).removesuffix("/") if table in load_removal_kinds() else table
+        for key, patterns in keys.items():
+            found += (f"{kind}.{_name_option(table, key)}={pattern}" for pattern in patterns)
+    return found
+
+
+def _name_option(table: str, key: str) -> str:
+    option = load_options().get(table, {}).get(key)
+    return option.name if option else key
 
 
 def _get_prefix(table: str) -> str:

@@ -12,7 +12,13 @@ import jinja2
 
 from pvegen.pve import removal_rules
 from pvegen.pve.defaults import format_defaults
-from pvegen.pve.deleted_keys import list_firewall_defaults, list_reset_options, list_resettable_options
+from pvegen.pve.deleted_keys import (
+    format_safe_values,
+    list_firewall_defaults,
+    list_judged_options,
+    list_reset_options,
+    list_resettable_options,
+)
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.pve.storage import list_options_that_keep_volumes
 from pvegen.shell import awk, layout, programs, quote, remote_programs, site_code
@@ -102,6 +108,8 @@ class Templates:
             "option_defaults": "\n".join(format_defaults()),
             "resettable_options": list_resettable_options(),
             "reset_options": list_reset_options(),
+            "judged_options": list_judged_options(),
+            "safe_values": format_safe_values(),
             "firewall_defaults": list_firewall_defaults(),
         }
         environment.filters |= {

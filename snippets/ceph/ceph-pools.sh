@@ -128,6 +128,7 @@ want_new_pool() {
 
 # want_existing_pool: changes the settings that differ, if Ceph is ready for that.
 want_existing_pool() {
+    expect_stated_pool_sizes "$new_size" "$new_min_size"
     if ! read_pool_rule "$ceph_pool"; then
         failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
     elif [ "$rule_kind" = custom ] && is_class_changing; then

@@ -127,6 +127,7 @@ want_ceph_pool() {
     set -- "$@" ${ceph_size:+--size "$ceph_size"} ${ceph_min_size:+--min_size "$ceph_min_size"}
     thing_lacks=''
     if has_ceph_pool; then
+        expect_stated_pool_sizes '' ''
         same "$thing"
     elif change_thing pveceph pool create "$@" --pg_num 32; then
         read_osd_map
@@ -147,6 +148,12 @@ get_pool_setting() {
         BEGIN { count = split("record id type size min_size rule autoscale application options", columns, " ") }
         { name = $0; for (i = 1; i <= count; i++) { field[columns[i]] = $i; sub(/^[^ ]* ?/, "", name) } }
         field["record"] == "pool" && name == ENVIRON["pool"] "" && field[key] != "-" { print field[key] }'
+}
+
+# expect_stated_pool_sizes SIZE MIN-SIZE: calls expect_stated_key for these described values of $ceph_pool.
+expect_stated_pool_sizes() {
+    expect_stated_key "ceph-pool/$ceph_pool" ceph.pool.size "$1" get_pool_setting "$ceph_pool" size
+    expect_stated_key "ceph-pool/$ceph_pool" ceph.pool.min_size "$2" get_pool_setting "$ceph_pool" min_size
 }
 
 # read_osd_map: sets $osd_map to the records of list_osd_map. It fails, and leaves it empty, if Ceph does not answer.

@@ -21,6 +21,8 @@ want_dataset() {
             124:*) refuse_dataset {{ fault("datasets.no_answer", name=v("$dataset_name")) }} {{ m("datasets.no_answer_do", pool=v("$dataset_pool")) }} ;;
             *) want_new_dataset "$@" ;;
         esac
+        find_stated_value sync "$@"
+        expect_stated_key "zfs/$dataset_name" dataset.sync "$found_stated_value" get_dataset_property "$dataset_name" sync
     fi
 }
 

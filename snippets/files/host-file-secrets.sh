@@ -41,6 +41,7 @@ plan_secret_file() {
 # want_secret_content PATH FUNCTION SHA-256 MODE OWNER: works like want_host_file, but shows and stores no content.
 want_secret_content() {
     secret_target=$1 secret_checksum=$3 secret_mode=$4 secret_owner=$5
+    expect_stated_attributes "$secret_target" "$secret_mode" "$secret_owner"
     if has_given_secret "$secret_target" && has_checksum "$secret_target" "$secret_checksum" &&
         has_attributes "$secret_target" "$secret_mode" "$secret_owner"; then
         if [ "$phase" = want ]; then same "$secret_target"; fi

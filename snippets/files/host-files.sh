@@ -27,6 +27,7 @@ want_host_file() {
 is_host_file_to_write() {
     compared_path=$1 compared_printer=$2 compared_sum=$3 compared_mode=$4 compared_owner=$5
     provide file "$compared_path"
+    expect_stated_attributes "$compared_path" "$compared_mode" "$compared_owner"
     if has_checksum "$compared_path" "$compared_sum" &&
         has_attributes "$compared_path" "$compared_mode" "$compared_owner"; then
         want_path_record "$compared_path" "$compared_printer"
@@ -47,6 +48,7 @@ is_host_file_to_write() {
 # want_host_directory PATH [MODE [OWNER]]: ensures that the directory exists. Its contents are left unchanged.
 want_host_directory() {
     set -- "$1" "${2:-}" "${3:-}"
+    expect_stated_attributes "$@"
     if [ -d "$1" ] && [ ! -L "$1" ] && has_attributes "$@"; then
         # Only described attributes can be undone.
         if [ -n "$2$3" ]; then

@@ -176,8 +176,7 @@ function put_undescribed(number, following,    entry, fate, effect) {
     if (Key[entry] == "" || is_own_rule(entry)) return put_line(Text[entry], 0)
     if (Section == "options") return keep_or_remove_option(entry)
     if ((File, Section) in IsComplete) return report_change("-", Value[entry], is_safe_to_remove(entry))
-    # An IP set that is described without its members keeps them.
-    if (Section ~ /^ipset / && Section != "ipset management") return put_line(Text[entry], 0)
+    if (Section ~ /^ipset / && Section != "ipset management") return keep_or_remove_member(entry)
     fate = decide_fate(format_entry_name(entry), entry in IsDescribed)
     if (fate != "kept" && is_restriction(entry)) print "grants", format_entry_name(entry)
     if (fate == "removed") return report_change("-", format_entry(entry), 0)

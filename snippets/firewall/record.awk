@@ -5,7 +5,8 @@
 #   firewall-option    an option was applied with this value, and its default is safer
 #   firewall-found     the object existed before it was first applied
 #   firewall-new       the object is described and missing, so it does not count as found once it exists
-# The entries of the groups pvegen and pvegen-allow need no record, and neither do the members of an IP set other than
+#   firewall-members   the members of this IP set are described, or were and have yet to be removed
+# The entries of the groups pvegen and pvegen-allow need no record. Neither does each member of an IP set other than
 # "management": a description has all of them or none.
 
 # Records the present objects of the section that merge_section has set, after match_entries.
@@ -18,6 +19,7 @@ function record_section(    name, i, entry) {
     } else if (index(Section, " ") && !is_reserved(Section)) {
         print_record("firewall-new", name)
     }
+    if (Section ~ /^ipset / && !is_reserved(Section) && Want in Header) record_members(name)
     if (Section !~ /^(rules|aliases|ipset management|group .*)$/ || is_own_group(Section)) return
     for (i = 1; i <= Size[Have]; i++) {
         entry = Have SUBSEP i
@@ -30,6 +32,13 @@ function record_section(    name, i, entry) {
         if (entry in Match || entry in IsRepeated || is_own_rule(entry)) continue
         print_record("firewall-new", format_entry_name(entry))
     }
+}
+
+function record_members(name,    i, is_needed) {
+    is_needed = (File, Section) in IsComplete && Have in Header
+    for (i = 1; i <= Size[Have] && !is_needed && is_recorded("firewall-members", name); i++)
+        is_needed = Key[Have, i] != "" && !is_excepted(format_entry_name(Have SUBSEP i))
+    if (is_needed) print_record("firewall-members", name)
 }
 
 function record_object(name, is_described, described_comment, present_comment) {

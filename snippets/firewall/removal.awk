@@ -10,6 +10,27 @@ function keep_or_remove_section(    fate, i) {
         else if (Key[Have, i] != "") report_change("-", Value[Have, i], 0)
 }
 
+# Handles a member of an IP set that is described without members. They stay, unless they were described before.
+function keep_or_remove_member(entry,    name) {
+    name = format_entry_name(entry)
+    if (!is_recorded("firewall-members", format_section_name(Section)) || is_excepted(name)) return put_line(Text[entry], 0)
+    print "undescribed", name
+    if (is_restriction(entry) || may_block_by_ipset(format_section_name(Section))) print "grants", name
+    if (IsRemoving) report_change("-", format_entry(entry), 0)
+    else put_line(Text[entry], 1)
+}
+
+# Returns whether the IP set may keep addresses out: unless it is used, and only by rules that accept.
+function may_block_by_ipset(name,    entry, is_accepted) {
+    sub(/.*\//, "", name)
+    for (entry in Text) {
+        if (tolower(Text[entry]) " " !~ "[+](dc/)?" name " ") continue
+        if (is_restriction(entry)) return 1
+        is_accepted = 1
+    }
+    return name == "blacklist" || !is_accepted
+}
+
 # Returns "kept", "removed", or "pending" for an object that a plan would remove. IS_COPY says that it repeats a
 # described entry, which the name in the record stands for.
 function decide_fate(name, is_copy) {

@@ -89,3 +89,18 @@ report_withheld_resets() {
         {{ fault("thing.not_reset", thing=v("$thing"), options=v("$reset_names")) }} \
         diff "$thing_lacks" help {{ m("thing.not_reset_do", maker=v("$maker")) }}
 }
+
+# expect_stated_options WORD...: calls expect_stated_key for each option of $thing that can have an unsafe value.
+expect_stated_options() {
+    case $step:$thing in
+        site-*) return 0 ;;
+{% for prefix, options in judged_options.items() %}
+        *:{{ prefix | string }}*) judged_options={{ options | join(" ") | string }} ;;
+{% endfor %}
+        *) return 0 ;;
+    esac
+    for judged_option in $judged_options; do
+        find_stated_value "$judged_option" "$@"
+        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" cluster_values "$thing" "$judged_option"
+    done
+}

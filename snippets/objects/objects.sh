@@ -45,6 +45,7 @@ want_thing() {
     # This sets $unset_words to a word unset:KEY for each option that was deleted from the description.
     find_deleted_keys "$@"
     find_reset_keys "$@"
+    expect_stated_options "$@"
     # shellcheck disable=SC2086 # split into words on purpose
     set -- "$@" $unset_words
     if [ -n "$pending_resets" ]; then reconcile_with_resets "$@"; else reconcile_thing "$@"; fi

@@ -32,6 +32,7 @@
 #   root-login                    Root login over SSH
 #   san-paths            changes  The paths to the SAN devices below the enabled storages
 #   sdn                           Software-defined networks
+#   stated-keys          changes  Deleted keys that have left an unsafe value
 #   storage-health       changes  Whether this node can use the storages of the cluster
 #   sysconfig                     ALT's settings in /etc/sysconfig, and its example configuration for corosync
 #   time-source                   The node's time source

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='aa7553e3f2e4d39c2483e6b16b3e30c147f2f5be13214e54bf40a2927b16cd66'
+digest='4dac9a72b7f5702073743dc913cc11135a09eb50909158eebfce6b948a3db2ab'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

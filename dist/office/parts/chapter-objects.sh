@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 02281c00c7d072a0d3c54f847a7d011a17915f41feff7e884a0deb11a87aa8e5
+# CHAPTER objects f68362a1d9ffd5f38be55479ea88c33d0e849339c32bff97be48e3fdace3fa65
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -104,6 +104,7 @@ want_thing() {
     # This sets $unset_words to a word unset:KEY for each option that was deleted from the description.
     find_deleted_keys "$@"
     find_reset_keys "$@"
+    expect_stated_options "$@"
     # shellcheck disable=SC2086 # split into words on purpose
     set -- "$@" $unset_words
     if [ -n "$pending_resets" ]; then reconcile_with_resets "$@"; else reconcile_thing "$@"; fi
@@ -803,6 +804,23 @@ report_withheld_resets() {
     report_waiting_removal "$thing/$reset_names" 'return the deleted key to its default' \
         --fault "thing.not_reset|thing=$thing|options=$reset_names" "$thing still has the value of a deleted key: $reset_names" \
         diff "$thing_lacks" help "To keep the value, describe it again. Otherwise reset it on $maker: sh $maker.sh plan FILE; sh $maker.sh apply --plan FILE"
+}
+
+# expect_stated_options WORD...: calls expect_stated_key for each option of $thing that can have an unsafe value.
+expect_stated_options() {
+    case $step:$thing in
+        site-*) return 0 ;;
+        *:'storage/'*) judged_options='shared smbversion' ;;
+        *:'realm/'*) judged_options='groups_claim groups-autocreate sslversion' ;;
+        *:'job/'*) judged_options='script' ;;
+        *:'status.cfg/'*) judged_options='influxdbproto otel-protocol' ;;
+        *:'notifications.cfg/'*) judged_options='mode disable' ;;
+        *) return 0 ;;
+    esac
+    for judged_option in $judged_options; do
+        find_stated_value "$judged_option" "$@"
+        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" cluster_values "$thing" "$judged_option"
+    done
 }
 
 # --- Reading the options of cluster objects from /etc/pve, in one spelling for all versions of Proxmox VE

@@ -3,11 +3,13 @@
 # also activates any pending interfaces.new, and does not report its result.
 # $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
 # $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
-# CHAPTER sdn d41e776f854ec5c37cf0469b7e2549722890562ed6e65c39916d489f4cecffa7
+# CHAPTER sdn 1a82add6e28174d1d540247cd0f9ab2d2acf344b7b50d0ec0af2718a1b2e046f
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
     if [ "$phase" = need ]; then return 0; fi
+    # A custom step has changed the SDN on this node.
+    case $step in site-*) set_maker "$node" ;; esac
     thing='the active SDN configuration' thing_lacks='' thing_ran=''
     if [ -z "$makes" ] && [ -n "$new_membership" ]; then conditionally reload_own_network; fi
     in_its_cluster sdn || return 0

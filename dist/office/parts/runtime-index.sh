@@ -33,6 +33,7 @@
 #   root-login                    Root login over SSH
 #   san-paths            changes  The paths to the SAN devices below the enabled storages
 #   sdn                           Software-defined networks
+#   stated-keys          changes  Deleted keys that have left an unsafe value
 #   storage-health       changes  Whether this node can use the storages of the cluster
 #   time-source                   The node's time source
 #   unfinished-packages           Interrupted package installations

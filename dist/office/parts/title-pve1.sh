@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4e7f659082e18a19cceed4fa0580b169a5cee05e475ff5332ab41257c84a742d'
+digest='49d6271e8ae6873d6057eb2ab57493d50dd70aa34b9f96f4f9a61d0608bebcd5'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -217,3 +217,29 @@ def test_a_safe_changed_or_excepted_option_stays(applied: str, present: str, wan
     cluster.apply(f"{DEFAULTS};[OPTIONS];policy_in: {applied}")
     cluster.present = f"[OPTIONS];policy_in: {present}"
     assert not cluster.check(f"{DEFAULTS};{wanted}", "1").keys() & {"change", "undescribed"}
+
+
+MEMBERS = "[IPSET admins];10.9.0.1;10.9.0.2"
+
+
+@pytest.mark.parametrize(("action", "grants"), [("ACCEPT", False), ("DROP", True)])
+def test_only_a_plan_removes_the_deleted_members_of_an_ip_set(action: str, grants: bool) -> None:
+    rules = f"[RULES];IN {action} -source +admins"
+    cluster = Cluster()
+    cluster.apply(f"{MEMBERS};@complete;{rules}")
+    found = cluster.apply(f"[IPSET admins];{rules}", removing="")
+    assert found["undescribed"] == ["firewall/ipset/admins/10.9.0.1", "firewall/ipset/admins/10.9.0.2"]
+    assert ("grants" in found) == grants
+    assert cluster.present == f"{MEMBERS};{rules}"
+
+    cluster.apply(f"@except firewall/ipset/admins/*.2;[IPSET admins];{rules}")
+    assert cluster.present == f"[IPSET admins];10.9.0.2;{rules}"
+    cluster.present = f"{MEMBERS};{rules}"
+    assert "undescribed" not in cluster.check(f"[IPSET admins];{rules}", "1")
+
+
+def test_members_that_were_never_described_stay() -> None:
+    cluster = Cluster(MEMBERS)
+    cluster.apply("[IPSET admins]")
+    cluster.apply("[IPSET admins]")
+    assert cluster.present == MEMBERS

@@ -1,0 +1,61 @@
+# ---------------------------------------------------------------------------
+# Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
+# $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
+# CHAPTER stated-keys {{ digest }}
+{!# safe_values has patterns for "KIND.KEY=VALUE"; see pvegen/pve/deleted_keys.toml. #!}
+
+# expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
+# command prints is still unsafe. DESCRIBED is its described value, or empty.
+expect_stated_key() {
+    if [ "$phase" = need ] || [ -n "${secret:-}" ]; then return 0; fi
+    stated_subject=$1 stated_key=$2 stated_value=$3
+    shift 3
+    stated_line="$stated_subject ${stated_key##*.}"
+    if [ -z "${unsafe_keys:-}" ]; then unsafe_keys=$line_break$(cat "$(existing "$state_dir/unsafe-keys")")$line_break; fi
+    case $unsafe_keys in
+        *"$line_break$stated_line$line_break"*) was_unsafe=yes ;;
+        *) was_unsafe='' ;;
+    esac
+    if [ -n "$stated_value" ]; then
+        kept_value=$stated_value
+    elif [ -z "$was_unsafe" ] || ! kept_value=$("$@"); then
+        return 0
+    fi
+    if is_safe_value "$stated_key" "$kept_value"; then
+        if [ -n "$was_unsafe" ] && is_applying; then forget_unsafe_key "$stated_line"; fi
+    elif [ -z "$stated_value" ]; then
+        report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
+    elif [ -z "$was_unsafe" ] && is_applying; then
+        record_unsafe_key "$stated_line"
+    fi
+}
+
+# find_stated_value KEY WORD...: sets $found_stated_value to the value of the word KEY=VALUE, or to ''.
+find_stated_value() {
+    stated_name=$1 found_stated_value=''
+    shift
+    for stated_word in "$@"; do
+        case $stated_word in "$stated_name"=* | "$stated_name"[:?]=*) found_stated_value=${stated_word#*=} ;; esac
+    done
+}
+
+# is_safe_value KIND.KEY VALUE: returns whether the value is known to give no access, and to weaken nothing.
+is_safe_value() {
+    for safe_pattern in{% for row in safe_values | rows %} \
+        {{ row }}{% endfor %}; do
+        # shellcheck disable=SC2254 # it is a pattern
+        case $1=$2 in $safe_pattern) return 0 ;; esac
+    done
+    return 1
+}
+
+# report_unsafe_value SUBJECT KEY VALUE: reports the manual task.
+report_unsafe_value() {
+    unsafe_advice={{ m("stated.unsafe_do", key=v("$2")) }}
+    if is_verifying; then
+        failed {{ fault("stated.unsafe", subject=v("$1"), key=v("$2")) }} found "$2 = $3" help "$unsafe_advice"
+    else
+        report_task {{ fault("stated.unsafe", subject=v("$1"), key=v("$2")) }} "TODO by hand: "{{ m("stated.unsafe_todo") }}
+        detail found "$2 = $3" help "$unsafe_advice"
+    fi
+}
