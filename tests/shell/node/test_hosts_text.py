@@ -107,6 +107,15 @@ def test_an_undescribed_node_keeps_its_entry_while_it_is_a_member(tmp_path: Path
     assert run_new_hosts(file, "mypve pve1 pve2") == LOOPBACK + BLOCK
 
 
+def test_another_order_of_the_nodes_changes_nothing(tmp_path: Path) -> None:
+    file = tmp_path / "hosts"
+    file.write_text(LOOPBACK + BLOCK)
+    reordered = "".join(reversed(OURS.splitlines(keepends=True)))
+    assert run_new_hosts(file, lines=reordered) == LOOPBACK + BLOCK
+    readdressed = reordered.replace(".252", ".253")
+    assert run_new_hosts(file, lines=readdressed) == LOOPBACK + BLOCK.replace(OURS, readdressed)
+
+
 def test_hosts_file_is_unchanged_if_no_address_is_described(tmp_path: Path) -> None:
     file = tmp_path / "hosts"
     file.write_text(f"{LOOPBACK}10.0.0.251 pve1\n")
