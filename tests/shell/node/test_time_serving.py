@@ -53,6 +53,14 @@ def test_rtcsync_is_restored_after_the_block_was_deleted_manually(conf: Path) ->
     assert conf.read_text() == original
 
 
+@pytest.mark.parametrize(
+    ("mode", "is_shown"), [("call=check", True), ("call=apply", True), ("call=apply plan_from=plan", False)]
+)
+def test_the_clock_reading_of_a_plan_is_not_repeated_by_its_apply(conf: Path, mode: str, is_shown: bool) -> None:
+    output = run_runtime(f"{MOCKS}node=pve1 serving_lines='local stratum 10' {mode}\nwarn_of_own_clock {conf}")
+    assert has_script_message(output, "time.own_clock") == is_shown
+
+
 def test_a_node_without_a_hardware_clock_keeps_rtcsync(conf: Path) -> None:
     assert serve(conf, LOCAL, "/nonexistent") == ""
     assert list_rtc_directives(conf) == ["rtcsync"] and "\nlocal\n" in conf.read_text()
