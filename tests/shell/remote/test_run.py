@@ -10,6 +10,7 @@ import signal
 import subprocess
 import sys
 import time
+from datetime import datetime
 from pathlib import Path
 
 import pytest
@@ -70,6 +71,21 @@ def test_a_joining_nodes_key_is_authorized_only_while_its_script_runs(admin_host
     assert member.read_text() == "ssh-rsa DESK me@desk\n"
     assert (joining / "root/.ssh/known_hosts").read_text() == "10.0.0.1 ssh-rsa HOST1\n"
     assert list((admin_host.get_node_folder("pve1") / "etc/pve/priv").iterdir()) == []
+
+
+@pytest.mark.parametrize("present_time", ["SAME-1", "SUMMER-2", "WINTER0"])
+def test_the_temporary_key_lasts_if_the_clocks_are_ahead_of_standard_time_or_behind_it(
+    admin_host: MockSshWorkstation, monkeypatch: pytest.MonkeyPatch, present_time: str
+) -> None:
+    today = time.gmtime().tm_yday
+    monkeypatch.setenv("TZ", f"STANDARD-1{present_time},{(today - 20) % 365},{(today + 20) % 365}")
+    member, joining = admin_host.get_node_folder("pve1"), admin_host.get_node_folder("pve2")
+    (joining / "behave").write_text(f'cp "{member}/root/.ssh/authorized_keys" "$box/seen"\n')
+    started = time.time()
+    assert admin_host.run("apply", "--node", "pve2").returncode == 0
+    expiry = (joining / "seen").read_text().split('"')[1]
+    read_by_sshd = datetime.strptime(f"{expiry}+0100", "%Y%m%d%H%M%z").timestamp()
+    assert started + 600 < read_by_sshd < time.time() + 2 * 3600, "600 s is limits.join"
 
 
 def test_a_new_members_key_stays_authorized_if_pve_has_not_added_it(admin_host: MockSshWorkstation) -> None:
