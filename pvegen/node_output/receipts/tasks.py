@@ -19,6 +19,7 @@ UNCONFIRMED_RETURN = "returns.unconfirmed"
 MISSING_SECRET = "secret.missing"
 OTHER_BUILD = ("build.other", "build.unrecorded")
 MORE_MEMBERS = "cluster.more_members"
+NO_QUORUM = "quorum.missing"
 PENDING_REVOCATION = "need.revocation"
 REPAIRS = (
     "backup.last_run",
@@ -59,8 +60,12 @@ def has_unconfirmed_return(receipt: Receipt) -> bool:
 
 
 def waits_for_members_to_leave(receipt: Receipt) -> bool:
-    """Return whether the script of a single node refused only because its cluster still has other members."""
-    return list(map(receipt.message_ids.get, receipt.failures)) == [MORE_MEMBERS]
+    """Return whether the script of a single node refused only because its cluster still has other members.
+
+    If those are dead, it also lacks quorum.
+    """
+    failures = set(map(receipt.message_ids.get, receipt.failures))
+    return failures - {NO_QUORUM} == {MORE_MEMBERS}
 
 
 def needs_only_repairs(receipt: Receipt) -> bool:

@@ -67,9 +67,10 @@ def test_a_reinstalled_first_node_runs_no_script_without_new_cluster(user: User)
     assert user.list_applies("pve1") and "--new-cluster" in calls["pve1"][0] and "--new-cluster" not in calls["pve2"][0]
 
 
-def test_a_removal_is_shown_before_the_question_even_if_a_plan_is_refused(user: User) -> None:
+@pytest.mark.parametrize("lost_quorum", ["", "\nid quorum.missing\npoint not ok - no quorum"], ids=["alive", "dead"])
+def test_a_removal_is_shown_before_the_question_even_if_a_plan_is_refused(user: User, lost_quorum: str) -> None:
     run_cluster(user, 4)
-    refuse_plan(user, "id cluster.more_members\npoint not ok - more members")
+    refuse_plan(user, f"id cluster.more_members\npoint not ok - more members{lost_quorum}")
     assert " out pve4\n" in expect_manual_steps(user)
 
 
