@@ -67,11 +67,21 @@ stop_at_console_node() {
     # "apply --ask" would make a new plan, which nobody has reviewed. But this script runs only on a member.
     if [ -n "$reviewed_report" ] && ! is_word "$console_node" "$joining_nodes" &&
         is_safe_to_drive console <"$results/$console_node.plan" >/dev/null; then
-        conclude 4 "$stop_reason" "Take the bundle and the report along. On $console_node, run:" \
+        conclude 4 "$stop_reason" "Take the bundle and the report along. On $console_node, $(describe_start):" \
             "  $(format_same_command)"
     fi
     conclude 4 "$stop_reason" "$(list_console_commands)" \
-        "Then finish with this bundle, on ${console_nodes##* } or any other member:" "  $(format_same_command)"
+        "Then finish here, or on ${console_nodes##* } or any other member. There, $(describe_start):" \
+        "  $(format_same_command)"
+}
+
+# describe_start: prints what another node needs for the command of this run. Only the launcher takes a packed bundle.
+describe_start() {
+    if [ -n "${PVEGEN_BUNDLE:-}" ]; then
+        echo 'mount the stick as you did here, and run'
+    else
+        echo 'unpack the bundle as you did here, and run'
+    fi
 }
 
 list_console_commands() {

@@ -62,7 +62,7 @@ admit_key() {
     rm -f "$results/admission.in" "$results/admission.out"
     mkfifo "$results/admission.in" "$results/admission.out" || fail_on_node "$1" 'cannot write to /run/pvegen.'
     (
-        exec 7>&-
+        exec 4>&- 7>&-
         trap '' HUP
         on_node "$2" env "id=$admission_id" "node=$1" "join_minutes=$join_minutes" "minutes=$apply_minutes" \
             sh -c "echo; $keys_program$admit_program" <"$results/admission.in" >"$results/admission.out" 2>&1 &

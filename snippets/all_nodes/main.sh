@@ -1,7 +1,7 @@
 # --- The start and the end of a run
 {!# all_nodes.sh runs on one member, $here, and runs the node scripts in $folder on all members. $reached_nodes have got
     their script, in $run_folder, and $exposed_nodes a change that can lock the administrator out. variables.toml
-    defines the other variables. Descriptor 7 holds the lock. #!}
+    defines the other variables. Descriptor 7 holds the lock, and 4 is a copy of the standard output. #!}
 
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' exposed_nodes='' has_changed_logins=''
@@ -53,6 +53,7 @@ begin_run() {
     if [ -n "$reviewed_report" ]; then extract_reviewed_plans; fi
     withdraw_earlier_results
     own_login=$(print_login)
+    exec 4>&1
     trap : PIPE # the report is written even if nobody reads the output
     trap 'interrupt 129 HUP' HUP # a network change may drop the login, and ignores this signal
     trap 'interrupt 130 TERM' INT
@@ -69,6 +70,8 @@ refuse() {
 # interrupt STATUS SIGNAL: stops the node scripts, which leave no file partly written, and ends the run.
 interrupt() {
     trap '' HUP INT TERM
+    # The trap may run inside a function whose output is redirected.
+    exec >&4 2>&4
     is_interrupted=yes
     print_wrapped '' 'Stopping ...'
     if [ "$2" = HUP ]; then leave_detached_node; fi

@@ -1,7 +1,8 @@
 # --- Commands and files on the members. The programs in single quotes are for the node's shell
 # Each node's last run leaves NODE.output (TAP), NODE.status, NODE.receipt and perhaps NODE.plan in $results.
 # A node script exits with 0 (done), 1 (failed), 2 (something is pending) or 78 (refused); ssh itself with 255.
-{!# $run_folder is this run's temporary folder on each node. Descriptor 7 holds this script's lock. #!}
+{!# $run_folder is this run's temporary folder on each node. Descriptor 7 holds this script's lock, and 4 its
+    output. #!}
 
 # log_in NODE COMMAND...: runs the command in a new login, with the key and the known hosts of Proxmox VE itself
 # (ssh_info_to_command in PVE/SSHInfo.pm). It accepts and stores no new host key, whatever root's configuration says.
@@ -14,14 +15,14 @@ log_in() {
     [ -r "$ssh_known_hosts" ] || ssh_known_hosts=/root/.ssh/known_hosts
     ssh -T -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=20 -o ControlPath=none -o LogLevel=ERROR \
         -o StrictHostKeyChecking=yes -o UpdateHostKeys=no -o CheckHostIP=no -o "HostKeyAlias=$ssh_node" \
-        -o "UserKnownHostsFile=$ssh_known_hosts" "root@$ssh_address" "$(quote_words "$@")"
+        -o "UserKnownHostsFile=$ssh_known_hosts" "root@$ssh_address" "$(quote_words "$@")" 4>&-
 }
 
-# on_node NODE COMMAND...: runs the command there. Nothing that it starts may keep this script's lock.
+# on_node NODE COMMAND...: runs the command there. Nothing that it starts may keep this script's lock or output.
 on_node() {
     if [ "$1" = "$here" ]; then
         shift
-        "$@" 7>&-
+        "$@" 4>&- 7>&-
     elif is_word "$1" "$outside_nodes"; then
         run_outside_ssh "$1" "$(shift && quote_words "$@")" 7>&-
     else

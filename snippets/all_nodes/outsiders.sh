@@ -63,13 +63,14 @@ need_no_cluster_anywhere() {
         if grep -q -E -e ' (new|standalone)$' "$results/$surveyed_node.state"; then continue; fi
         finish 1 "Nothing was changed, because $surveyed_node is in a cluster, or has the remains of one." \
             "If $here was reinstalled, move a member's [[node]] table to the top, and bundle the runbook of:" \
-            "  pvegen diff --runbook DIR --replaced $here" "$(advise_own_script)"
+            "  pvegen diff --runbook DIR --replaced $here"
     done
     unseen_nodes=$(drop_words "$described_nodes" "$here $outside_nodes")
     if [ -z "$unseen_nodes" ]; then return 0; fi
     finish 1 "Nothing was changed, because these nodes may already have the cluster: $(join_words "$unseen_nodes")." \
         'When they accept a login, run:' "  $(format_same_command)" \
-        'Or visit the nodes in this order. Unpack the bundle at each console, and run:' \
+        "If $here was reinstalled, it must not create a second cluster: move a member's [[node]] table to the top." \
+        'At a first set-up, you can instead visit the nodes in this order. Unpack the bundle at each, and run:' \
         "$(for visited_node in $described_nodes; do echo "  sh $visited_node.sh apply --ask"; done)"
 }
 
@@ -94,7 +95,12 @@ open_outside_login() {
 # greet_outside_node NODE yes|no: opens the shared login, in ssh's batch mode or not, and prints the host name and the
 # greeting. ssh asks on the terminal itself. The connection of a killed run ends when it has been idle for an hour.
 greet_outside_node() {
-    run_outside_ssh "$1" true -M -o ControlPersist=3600 -o "BatchMode=$2" >/dev/null || return 1
+    if [ "$2" = yes ]; then
+        run_outside_ssh "$1" true -M -o ControlPersist=3600 >/dev/null || return 1
+    else
+        # ssh reports a wrong password on its standard error, before it asks again.
+        run_outside_ssh "$1" true -M -o ControlPersist=3600 -o BatchMode=no >/dev/null 2>/dev/tty || return 1
+    fi
     run_outside_ssh "$1" "$(quote_words sh -c "echo; uname -n; $greeting_program")"
 }
 
@@ -113,7 +119,7 @@ run_outside_ssh() {
     # The first value of an option counts.
     ssh -T -S "$results/$outside_node.socket" "$@" -o BatchMode=yes -o ControlMaster=no -o ConnectTimeout=10 \
         -o ServerAliveInterval=20 -o LogLevel=ERROR -o UpdateHostKeys=no -o CheckHostIP=no \
-        "root@$(get_described_address "$outside_node")" "$outside_command"
+        "root@$(get_described_address "$outside_node")" "$outside_command" 4>&-
 }
 
 # get_described_address NODE: prints its name if only DNS has the address.

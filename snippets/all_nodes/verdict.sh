@@ -83,12 +83,13 @@ has_unforeseen_failure() {
 }
 
 describe_success() {
+    faulty_nodes=$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')
     if [ -n "$only" ]; then
         echo "The step $only is as described on: $(join_words "$selected_nodes"). No other step was checked."
     elif [ -n "$(list_nodes_with_line "$selected_nodes" -e '^access ')" ]; then
         echo "Not complete, although the checks pass on: $(join_words "$selected_nodes")."
-    elif [ -n "$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')" ]; then
-        echo "As described, but with faults that need repair: $(join_words "$selected_nodes"). See above."
+    elif [ -n "$faulty_nodes" ]; then
+        echo "As described, but with faults that need repair: $(join_words "$faulty_nodes"). See above."
     else
         echo "As described and healthy: $(join_words "$selected_nodes")."
     fi

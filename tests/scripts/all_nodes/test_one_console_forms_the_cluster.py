@@ -60,7 +60,8 @@ def test_the_first_node_forms_the_cluster_and_a_member_adds_a_node(nodes: Nodes,
 def test_the_same_command_finishes_after_a_wrong_password_and_a_lost_login(nodes: Nodes, tmp_path: Path) -> None:
     medium = Medium(nodes["pve1"], tmp_path)
     medium.carry(describe(2))
-    assert "Permission denied" in medium.run(1, APPLY, ANSWERS | {"assword": "wrong"})
+    before_second_prompt = medium.run(1, APPLY, ANSWERS | {"assword": "wrong"}).split("'s password:")[1]
+    assert "Permission denied" in before_second_prompt
     assert not is_member(nodes["pve1"])
 
     has_join_lock = "[ -e /etc/pve/priv/pvegen-join ]"

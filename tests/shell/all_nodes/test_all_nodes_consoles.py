@@ -62,6 +62,7 @@ def test_the_others_get_their_scripts_first_and_no_command_names_an_old_one(tmp_
     output = run_all_nodes(tmp_path, CONSOLE + commands, PLANS).stdout
     assert output.splitlines()[:3] == ["copy pve2", "copy pve3", "apply pve1"]
     assert re.findall(r"sh (\S+) apply --ask", output) == ["/root/pve2.sh", "pve3.sh"]
+    assert "unpack the bundle" in " ".join(output.rpartition("apply --ask")[2].split()), "pve3 lacks all_nodes.sh"
 
 
 @pytest.mark.parametrize(("setup", "asks"), [("", False), ("joining_nodes=pve2", True)])

@@ -127,6 +127,12 @@ def test_passing_checks_do_not_hide_access_or_faults(console: Console, line: str
     assert result.status == status and text in result.stdout and "and healthy" not in result.stdout
 
 
+def test_only_the_nodes_with_faults_are_said_to_have_them(console: Console) -> None:
+    console.write("/srv/pve2.verify", "receipt_lines='health failed'")
+    verdict = console.call("verify").stdout.splitlines()[-1]
+    assert "pve2" in verdict and "pve1" not in verdict
+
+
 @pytest.mark.parametrize(("script_status", "status"), [(0, 0), (2, 4)])
 def test_an_empty_plan_is_a_success_unless_tasks_are_left(console: Console, script_status: int, status: int) -> None:
     console.write("/srv/pve1.plan", f"changes='' status={script_status}")

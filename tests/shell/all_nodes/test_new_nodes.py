@@ -100,6 +100,18 @@ def test_a_failed_login_is_not_taken_for_an_existing_cluster(fresh: Console) -> 
     assert "--replaced" not in output
 
 
+def test_the_refusal_of_a_second_cluster_does_not_advise_the_script_that_creates_it(fresh: Console) -> None:
+    fresh.write("/srv/pve2.state", "pve2\npvegen-node 0 member\n")
+    output = fresh.call("apply", OUTSIDE).output
+    assert "--replaced pve1" in output and "sh pve1.sh" not in output
+
+
+def test_an_interruption_during_a_login_is_reported(fresh: Console) -> None:
+    """The output of that function is redirected when the trap runs."""
+    result = fresh.call("apply", OUTSIDE + "greet_outside_node() { kill -s TERM $$; }")
+    assert result.status == 143 and "Interrupted." in result.stdout
+
+
 class Situation(NamedTuple):
     """The states of pve1 and pve2 as greet.sh names them, the machine ID of pve2, and an offline member."""
 
