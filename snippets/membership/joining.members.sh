@@ -28,6 +28,7 @@ judge_member_logins() {
             case $login_error in
                 *'port 22: Connection refused'*) wrong_do={{ m("path.refused_do", name=v("$node"), port=22, unit=v("$sshd_unit")) }} ;;
             esac
+            if is_closed_by_sshd "$login_error"; then wrong_do=$(advise_on_closed_login "$node"); fi
         fi
         return 1
     done

@@ -68,11 +68,16 @@ need_joinable() {
 # list_data_lost_by_join: prints the contents of /etc/pve that a join would discard: guests, storages, users and rules.
 list_data_lost_by_join() {
     cd /etc/pve 2>/dev/null || return 0
-    # used-guest-ids also lists the numbers of destroyed guests (register_used_id in PVE::GuestID).
+    # used-guest-ids also lists the numbers of destroyed guests (register_used_id in PVE::GuestID). token.cfg keeps
+    # the secrets of a deleted user (delete_user in PVE::API2::User), and user.cfg lists each token that still works.
     run_query find . -type f -size +0 ! -path ./virtual-guest/used-guest-ids '(' \
         -path './nodes/*.conf' -o -path '*/virtual-guest/*' -o -path '*/acme/*' -o -path '*/ceph*' -o \
         -name config -o -name 'pveproxy-ssl.*' -o -name '*.fw' -o -name multipath-overrides.conf -o \
-        -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')'
+        -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg \
+        ! -name token.cfg ! -name tfa.cfg ! -name domains.cfg ')'
+    # Deleting a user or a realm leaves these files with their defaults. Their other lines may be secret.
+    grep -s -l -v -x -F -e '{}' priv/tfa.cfg
+    grep -s -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
     [ ! -e storage.cfg ] || awk "$awk_sections"'

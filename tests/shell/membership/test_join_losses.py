@@ -47,3 +47,20 @@ def test_the_numbers_of_destroyed_guests_are_no_loss_but_an_unknown_file_is(tmp_
     lost = ["./multipath-overrides.conf", "./multipath.cfg", "./virtual-guest/unknown"]
     write_files(tmp_path / "pve", dict.fromkeys([*lost, "virtual-guest/used-guest-ids"], "100\n"))
     assert run_during_apply(tmp_path, "list_data_lost_by_join | sort", "joining") == lost
+
+
+def test_the_remains_of_a_deleted_user_or_realm_are_no_loss(tmp_path: Path) -> None:
+    realms = "pam: pam\n\tcomment Linux PAM standard authentication\n\npve: pve\n\tcomment Proxmox VE\n\n"
+    root = "user:root@pam:1:0::::::\n"
+    remains = {"priv/token.cfg": "tool@pve!api 1234\n", "priv/tfa.cfg": "{}", "domains.cfg": realms, "user.cfg": root}
+    write_files(tmp_path / "pve", remains)
+    assert run_during_apply(tmp_path, "list_data_lost_by_join; echo end", "joining") == ["end"]
+
+    settings = {
+        "priv/tfa.cfg": '{"users":{"root@pam":{"totp":[]}}}',
+        "domains.cfg": f"{realms}openid: sso\n\tclient-key secret\n",
+        "user.cfg": f"{root}token:root@pam!api:0:0::\n",
+    }
+    write_files(tmp_path / "pve", settings)
+    lost = ["domains.cfg", "priv/tfa.cfg", "user.cfg:token:root@pam!api:0:0::"]
+    assert run_during_apply(tmp_path, "list_data_lost_by_join | sort", "joining") == lost

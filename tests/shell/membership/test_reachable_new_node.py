@@ -50,6 +50,20 @@ def test_a_rejected_login_passes_only_if_a_key_of_the_cluster_was_offered(shell:
     assert_node_outcomes(shell, 'judge_member_logins || stop "$wrong" "$wrong_do"', table, setup=setup)
 
 
+def test_a_login_that_sshd_closes_is_not_blamed_on_keys(shell: ShellRunner) -> None:
+    advice = {
+        "Connection reset by 10.0.0.1 port 22": "path.closed_do",
+        "Connection closed by 10.0.0.1 port 22": "path.closed_do",
+        "Host key verification failed.": "join.member_login_do",
+    }
+    table = {
+        printing("run_on_member", f"{error}\npvegen-status 255\n{KEYS}"): Outcome(1, "", message)
+        for error, message in advice.items()
+    }
+    setup = "member_said='link pve2 0 10.0.0.2'\n" + succeeding("get_rsa_host_key")
+    assert_node_outcomes(shell, 'judge_member_logins || stop "$wrong" "$wrong_do"', table, setup=setup)
+
+
 def test_each_member_logs_in_once_and_a_failure_has_the_words_of_ssh(shell: ShellRunner) -> None:
     setup = f"""phase=need member_said='link pve2 0 10.0.0.2\nlink pve2 1 10.1.0.2\nlink pve3 0 10.0.0.3' blocked=''
         run_on_member() {{
