@@ -124,9 +124,6 @@ unit_names={% if not loop.first %}$unit_names{% endif %}{{ (("" if loop.first el
 sshd_unit={{ ssh_unit | string }}
 root_by_key={{ root_by_key | string }} # this sshd's spelling of "keys only"
 {% endif %}
-{% if certified_joiners %}
-certified_joiners={{ certified_joiners | string }} # these get a custom or ACME certificate once they have joined
-{% endif %}
 {% if certificate_nodes %}
 # These members have a custom certificate. Backups of /etc/pve leave out its key.
 certificate_nodes={{ certificate_nodes | string }}

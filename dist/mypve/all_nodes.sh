@@ -93,6 +93,7 @@ begin_run() {
     if [ -n "$reviewed_report" ]; then extract_reviewed_plans; fi
     withdraw_earlier_results
     own_login=$(print_login)
+    exec 4>&1
     trap : PIPE # the report is written even if nobody reads the output
     trap 'interrupt 129 HUP' HUP # a network change may drop the login, and ignores this signal
     trap 'interrupt 130 TERM' INT
@@ -109,6 +110,8 @@ refuse() {
 # interrupt STATUS SIGNAL: stops the node scripts, which leave no file partly written, and ends the run.
 interrupt() {
     trap '' HUP INT TERM
+    # The trap may run inside a function whose output is redirected.
+    exec >&4 2>&4
     is_interrupted=yes
     print_wrapped '' 'Stopping ...'
     if [ "$2" = HUP ]; then leave_detached_node; fi
@@ -909,13 +912,14 @@ need_no_cluster_anywhere() {
         if grep -q -E -e ' (new|standalone)$' "$results/$surveyed_node.state"; then continue; fi
         finish 1 "Nothing was changed, because $surveyed_node is in a cluster, or has the remains of one." \
             "If $here was reinstalled, move a member's [[node]] table to the top, and bundle the runbook of:" \
-            "  pvegen diff --runbook DIR --replaced $here" "$(advise_own_script)"
+            "  pvegen diff --runbook DIR --replaced $here"
     done
     unseen_nodes=$(drop_words "$described_nodes" "$here $outside_nodes")
     if [ -z "$unseen_nodes" ]; then return 0; fi
     finish 1 "Nothing was changed, because these nodes may already have the cluster: $(join_words "$unseen_nodes")." \
         'When they accept a login, run:' "  $(format_same_command)" \
-        'Or visit the nodes in this order. Unpack the bundle at each console, and run:' \
+        "If $here was reinstalled, it must not create a second cluster: move a member's [[node]] table to the top." \
+        'At a first set-up, you can instead visit the nodes in this order. Unpack the bundle at each, and run:' \
         "$(for visited_node in $described_nodes; do echo "  sh $visited_node.sh apply --ask"; done)"
 }
 
@@ -940,7 +944,12 @@ open_outside_login() {
 # greet_outside_node NODE yes|no: opens the shared login, in ssh's batch mode or not, and prints the host name and the
 # greeting. ssh asks on the terminal itself. The connection of a killed run ends when it has been idle for an hour.
 greet_outside_node() {
-    run_outside_ssh "$1" true -M -o ControlPersist=3600 -o "BatchMode=$2" >/dev/null || return 1
+    if [ "$2" = yes ]; then
+        run_outside_ssh "$1" true -M -o ControlPersist=3600 >/dev/null || return 1
+    else
+        # ssh reports a wrong password on its standard error, before it asks again.
+        run_outside_ssh "$1" true -M -o ControlPersist=3600 -o BatchMode=no >/dev/null 2>/dev/tty || return 1
+    fi
     run_outside_ssh "$1" "$(quote_words sh -c "echo; uname -n; $greeting_program")"
 }
 
@@ -959,7 +968,7 @@ run_outside_ssh() {
     # The first value of an option counts.
     ssh -T -S "$results/$outside_node.socket" "$@" -o BatchMode=yes -o ControlMaster=no -o ConnectTimeout=10 \
         -o ServerAliveInterval=20 -o LogLevel=ERROR -o UpdateHostKeys=no -o CheckHostIP=no \
-        "root@$(get_described_address "$outside_node")" "$outside_command"
+        "root@$(get_described_address "$outside_node")" "$outside_command" 4>&-
 }
 
 # get_described_address NODE: prints its name if only DNS has the address.
@@ -1105,11 +1114,20 @@ detached_node='' has_new_member='' admitting_member=''
     trap '\'''\'' HUP PIPE
     mkdir -p /run/pvegen/desk /root/.ssh && read -r key || exit
     echo "$$" >"/run/pvegen/desk/$id.holds"
+    # print_expiry_time: sshd reads a local time as standard time (parse_absolute_time in misc.c). Where the clocks are
+    # behind that, as in the Irish winter, the difference is added. Only OpenSSH 9.1 and later accept UTC.
+    print_expiry_time() {
+        perl -MPOSIX -e '\''
+            my $end = time + 60 * shift;
+            my $read_by_sshd = mktime((localtime $end)[0 .. 5], 0, 0, 0);
+            $end += $end - $read_by_sshd if $read_by_sshd < $end;
+            print strftime("%Y%m%d%H%M", localtime $end)'\'' "$minutes"
+    }
     # The key expires even if this machine loses power meanwhile. sshd supports expiry-time since OpenSSH 7.7.
     limit='\'''\''
     case $(ssh -V 2>&1) in
         OpenSSH_[1-6].* | OpenSSH_7.[0-6]*) ;;
-        *) limit="expiry-time=\"$(date -d "+$minutes minutes" +%Y%m%d%H%M)\" " ;;
+        *) limit="expiry-time=\"$(print_expiry_time)\" " || exit ;;
     esac
     [ ! -s "$keys" ] || [ -z "$(tail -c 1 "$keys")" ] || echo 2>/dev/null >>"$keys"
     # For any failed write, dash prints only "I/O error".
@@ -1188,7 +1206,7 @@ admit_key() {
     rm -f "$results/admission.in" "$results/admission.out"
     mkfifo "$results/admission.in" "$results/admission.out" || fail_on_node "$1" 'cannot write to /run/pvegen.'
     (
-        exec 7>&-
+        exec 4>&- 7>&-
         trap '' HUP
         on_node "$2" env "id=$admission_id" "node=$1" "join_minutes=$join_minutes" "minutes=$apply_minutes" \
             sh -c "echo; $keys_program$admit_program" <"$results/admission.in" >"$results/admission.out" 2>&1 &
@@ -1413,11 +1431,21 @@ stop_at_console_node() {
     # "apply --ask" would make a new plan, which nobody has reviewed. But this script runs only on a member.
     if [ -n "$reviewed_report" ] && ! is_word "$console_node" "$joining_nodes" &&
         is_safe_to_drive console <"$results/$console_node.plan" >/dev/null; then
-        conclude 4 "$stop_reason" "Take the bundle and the report along. On $console_node, run:" \
+        conclude 4 "$stop_reason" "Take the bundle and the report along. On $console_node, $(describe_start):" \
             "  $(format_same_command)"
     fi
     conclude 4 "$stop_reason" "$(list_console_commands)" \
-        "Then finish with this bundle, on ${console_nodes##* } or any other member:" "  $(format_same_command)"
+        "Then finish here, or on ${console_nodes##* } or any other member. There, $(describe_start):" \
+        "  $(format_same_command)"
+}
+
+# describe_start: prints what another node needs for the command of this run. Only the launcher takes a packed bundle.
+describe_start() {
+    if [ -n "${PVEGEN_BUNDLE:-}" ]; then
+        echo 'mount the stick as you did here, and run'
+    else
+        echo 'unpack the bundle as you did here, and run'
+    fi
 }
 
 list_console_commands() {
@@ -2359,12 +2387,13 @@ has_unforeseen_failure() {
 }
 
 describe_success() {
+    faulty_nodes=$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')
     if [ -n "$only" ]; then
         echo "The step $only is as described on: $(join_words "$selected_nodes"). No other step was checked."
     elif [ -n "$(list_nodes_with_line "$selected_nodes" -e '^access ')" ]; then
         echo "Not complete, although the checks pass on: $(join_words "$selected_nodes")."
-    elif [ -n "$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')" ]; then
-        echo "As described, but with faults that need repair: $(join_words "$selected_nodes"). See above."
+    elif [ -n "$faulty_nodes" ]; then
+        echo "As described, but with faults that need repair: $(join_words "$faulty_nodes"). See above."
     else
         echo "As described and healthy: $(join_words "$selected_nodes")."
     fi
@@ -2595,14 +2624,14 @@ log_in() {
     [ -r "$ssh_known_hosts" ] || ssh_known_hosts=/root/.ssh/known_hosts
     ssh -T -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=20 -o ControlPath=none -o LogLevel=ERROR \
         -o StrictHostKeyChecking=yes -o UpdateHostKeys=no -o CheckHostIP=no -o "HostKeyAlias=$ssh_node" \
-        -o "UserKnownHostsFile=$ssh_known_hosts" "root@$ssh_address" "$(quote_words "$@")"
+        -o "UserKnownHostsFile=$ssh_known_hosts" "root@$ssh_address" "$(quote_words "$@")" 4>&-
 }
 
-# on_node NODE COMMAND...: runs the command there. Nothing that it starts may keep this script's lock.
+# on_node NODE COMMAND...: runs the command there. Nothing that it starts may keep this script's lock or output.
 on_node() {
     if [ "$1" = "$here" ]; then
         shift
-        "$@" 7>&-
+        "$@" 4>&- 7>&-
     elif is_word "$1" "$outside_nodes"; then
         run_outside_ssh "$1" "$(shift && quote_words "$@")" 7>&-
     else

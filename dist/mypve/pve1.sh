@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4dac9a72b7f5702073743dc913cc11135a09eb50909158eebfce6b948a3db2ab'
+digest='780c1d018b4328180b4eed0bc4c8e61c9eacf01e6f02bf9cf45a369dcf893960'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1225,16 +1225,18 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 18f0c0cbb35aa9a16652f5c328d5c9655fee89a128d839721c44d855dee839c6
+# CHAPTER creating fadf9083f0462b6dedb9910169a07a52c9b9c7ed8ee931aee0cb6ec210f5046c
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
     if [ "$phase" = need ]; then
-        # shellcheck disable=SC2086 # split into words
-        if [ "$call" = apply ] && must_ask_others; then ask_others $other_nodes; fi
+        if [ "$call" = apply ] || is_making_plan; then need_no_cluster_elsewhere; fi
     elif is_member; then
         same "this node is in cluster $cluster"
     else
+        if is_making_plan && [ -n "${silent_nodes:-}" ]; then
+            note_warning "These nodes do not answer: $silent_nodes. If $node was a member of cluster $cluster and has been reinstalled, do not apply this plan: it creates a second cluster, and two clusters can never be merged. Check on those nodes: pvecm status"
+        fi
         differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" \
             "cluster $cluster" "run pvecm create $* (irreversible)" '' create_cluster "$@"
         predict_membership create
@@ -1256,30 +1258,43 @@ must_ask_others() {
     [ -z "$new_cluster" ] && [ -z "${PVEGEN_NO_MEMBERS:-}" ] && ! is_member
 }
 
-# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster. It runs with the requirements, and
-# again on the new network, where it also lists those whose state is unknown.
-ask_others() {
+# need_no_cluster_elsewhere: stops if another node answers, and is not known to be outside the cluster. $silent_nodes
+# lists those that do not answer. It runs with the requirements, and again on the new network.
+need_no_cluster_elsewhere() {
+    silent_nodes=''
+    must_ask_others || return 0
     # Query them in parallel, because a node that is down takes until the timeout.
     other_states=$(
-        for other in "$@"; do
-            asked_name=${other%%=*} asked_address=${other#*=}
-            printf '%s %s\n' "$(get_remote_cluster_state "$asked_address" "$asked_name")" "$asked_name" &
+        for other in $other_nodes; do
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
         done
         wait
     )
-    found_members=$(printf '%s\n' "$other_states" | sed -n 's/^member //p' | paste -s -d ' ' -)
-    unknown_nodes=$(printf '%s\n' "$other_states" | sed -n 's/^unknown //p' | paste -s -d ' ' -)
+    found_members=$(list_nodes_in_state member)
+    used_nodes=$(list_nodes_in_state used)
+    silent_nodes=$(list_nodes_in_state silent)
     if [ -n "$found_members" ]; then
-        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($found_members) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $found_members is standalone (after a rename or a renewal, its certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
-    # If $PVEGEN_RUN is set, pvegen has asked the nodes itself, with its own login.
-    elif [ -n "$unknown_nodes" ] && [ "$phase" = want ] && [ -z "${PVEGEN_RUN:-}" ]; then
-        announce "cannot determine whether these nodes are in a cluster: $unknown_nodes. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
-        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
+        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If you do want a separate cluster: sh $again apply --new-cluster"
+    elif [ -n "$used_nodes" ]; then
+        stop "these nodes may already be in the cluster, because no fresh installation has their certificate: $used_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
     fi
 }
 
-# get_remote_cluster_state ADDRESS [NAME]: prints member, outsider, down or unknown. If root cannot log in by key, the
-# certificate decides: another CA that has signed several belongs to a cluster, as does a described custom or ACME one.
+# list_nodes_in_state STATE: prints the nodes that have it in $other_states.
+list_nodes_in_state() {
+    printf '%s\n' "$other_states" | sed -n "s/^$1 //p" | sort | paste -s -d ' ' -
+}
+
+# pause_for_silent_nodes: names the risk before the cluster is created, unless a plan or pvegen has done that.
+pause_for_silent_nodes() {
+    if [ -z "$silent_nodes" ] || is_following_plan || [ -n "${PVEGEN_RUN:-}" ]; then return 0; fi
+    announce "cannot determine whether these nodes are in a cluster: $silent_nodes. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
+    if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
+}
+
+# get_remote_cluster_state ADDRESS: prints "member" or "outsider" if root can log in by key. Otherwise a node is an
+# "outsider" only if its web interface is that of a fresh installation. With any other certificate it is "used", and
+# without one it is "silent".
 get_remote_cluster_state() {
     if ssh_answer=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
         load_corosync_conf <<END
@@ -1289,23 +1304,26 @@ END
         return 0
     fi
     web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
-    # A closed port is expected only where new nodes, such as this one, run no pveproxy. Elsewhere it may hide a member.
-    look_at_unit pveproxy
-    if [ "$unit_active" != active ]; then
-        case $web_answer in *'Connection refused'*) echo down && return 0 ;; esac
-    fi
-    certificate_facts=$(printf '%s\n' "$web_answer" 2>/dev/null |
-        openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
-    own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
-    # The facts are "issuer=NAME serial=NUMBER ISSUER-HASH ", or empty without a certificate.
-    pve_issuer='PVE Cluster Manager CA' first_serial='serial=01 '
+    case $web_answer in
+        *'BEGIN CERTIFICATE'*)
+            if is_first_certificate "$web_answer"; then echo outsider; else echo used; fi
+            ;;
+        *'Connection refused'*)
+            # That is expected only where new nodes, such as this one, run no pveproxy. Elsewhere it may hide a member.
+            look_at_unit pveproxy
+            if [ "$unit_active" = active ]; then echo silent; else echo outsider; fi
+            ;;
+        *) echo silent ;;
+    esac
+}
+
+# is_first_certificate TEXT: returns whether the text has the first certificate of a Proxmox VE CA. A node that has
+# joined a cluster has a later one (gen_pve_ssl_cert in PVE::Cluster::Setup).
+is_first_certificate() {
+    certificate_facts=$(printf '%s\n' "$1" | openssl x509 -noout -issuer -serial)
     case $certificate_facts in
-        *"$pve_issuer"*"$first_serial"*) echo outsider ;;
-        # A clone has the same CA, but so does a cluster that this node was removed from.
-        *"$pve_issuer"*" ${own_authority:-none} "*) echo unknown ;;
-        *"$pve_issuer"*) echo member ;;
-        issuer=*) if is_word "${2:-}" "${certified_joiners:-}"; then echo member; else echo unknown; fi ;;
-        *) case $ssh_answer in *'connect to host'*) echo down ;; *) echo unknown ;; esac ;;
+        issuer=*'PVE Cluster Manager CA'*"${line_break}serial=01") return 0 ;;
+        *) return 1 ;;
     esac
 }
 
@@ -1319,10 +1337,8 @@ describe_create_cluster() {
 # is unreliable.
 create_cluster() {
     before_pvecm stop 'names root-login'
-    if must_ask_others; then
-        # shellcheck disable=SC2086 # split into words on purpose
-        ask_others $other_nodes
-    fi
+    need_no_cluster_elsewhere
+    pause_for_silent_nodes
     run_pvecm create "$@"
     within "$limit_unit" pmxcfs_is_up # its last step restarts pmxcfs
     is_member || stop 'pvecm create did not create the cluster' "Fix the cause, then run apply here again. pvecm printed: $run_output"
@@ -3709,7 +3725,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
-# CHAPTER network-path 726f1fef49810daf7b786f57ec294e33bc447a129910e29ed9c5c15a05267889
+# CHAPTER network-path 68e6533f0361a4b328fd2b57a14b3fcc6a87c613750f0eb90c6bb2acdee8ef7e
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -3766,7 +3782,7 @@ is_closed_by_sshd() {
 
 # advise_on_closed_login NAME: prints where that node may reject the login.
 advise_on_closed_login() {
-    printf '%s\n' "sshd logs why it has closed the connection. See on $1: journalctl -b -u $sshd_unit"
+    printf '%s\n' "sshd logs why it has closed the connection, for example because of /etc/hosts.deny. See on $1: journalctl -b -u $sshd_unit"
 }
 
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
@@ -7823,7 +7839,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet d616a6dfcbe7bfeef6914760df9da89938ef34f5c4cceebe454ca1c2685663cd
+# RUNTIME 0.16.0 etcnet 11417d0a10cfc469f3b2161327651592ca4b4f86d88f295fd49038a03c52a0bc
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -23007,6 +23023,10 @@ new_hosts() {
             return is_own_address(ip) || is_other_ip_version || (name in is_mapped_earlier)
         }
         function is_described(name, ip) { return (name in described_ip) && described_ip[name] == ip }
+        function has_same_lines(text, other,    lines, i) {
+            for (i = split(text, lines, "\n") - 1; i > 0; i--) if (!index("\n" other, "\n" lines[i] "\n")) return 0
+            return length(text) == length(other)
+        }
         part == "described" && NF {
             ip = $1; fqdn = tolower($2); short_name[ip] = tolower($3)
             block_ips[++count] = described_ip[fqdn] = described_ip[short_name[ip]] = ip
@@ -23019,6 +23039,7 @@ new_hosts() {
         $0 == "# BEGIN " tag, $0 == "# END " tag {
             # A member that is no longer described keeps its entry. Only the lines of $extra_hosts have a tab.
             is_member_line = NF == 3 && !/\t/ && index(members, " " $3 " ")
+            if (NF == 3 && !/\t/) present_lines = present_lines $0 "\n"
             if (is_member_line && !(tolower($3) in described_ip)) member_lines = member_lines $0 "\n"
             for (i = 2; i <= NF; i++) if (is_described(tolower($i), ip)) is_mapped_earlier[tolower($i)]
             is_unclosed = $0 != "# END " tag
@@ -23045,7 +23066,10 @@ new_hosts() {
             if (is_unclosed) exit 1
             for (ip in is_canonical) if ((ip, short_name[ip]) in is_outside_block) block_line[ip] = ""
             for (i = 1; i <= count; i++) block = block block_line[block_ips[i]]
-            block = block member_lines ENVIRON["extra"]
+            block = block member_lines
+            # The order of the nodes does not matter here.
+            if (has_same_lines(block, present_lines)) block = present_lines
+            block = block ENVIRON["extra"]
             if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
             printf "%s", before_block block after_block
         }' part=described - part=present "$(existing /etc/hosts)"
@@ -23335,9 +23359,10 @@ want_time_serving() {
     fi
 }
 
-# warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster.
+# warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster. A plan
+# has already done that, and the warnings of an apply are repeated at its end, when the reading is old.
 warn_of_own_clock() {
-    if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
+    if [ "$phase" != want ] || [ "$call" = verify ] || is_following_plan; then return 0; fi
     local_directive=$(printf '%s\n' "$serving_lines" | grep -e '^local ') || return 0
     if grep -q -x -F -e "$local_directive" "$1"; then return 0; fi
     served_time=$(date -u '+%Y-%m-%d %H:%M:%S UTC')

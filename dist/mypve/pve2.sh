@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ea0495db0d66e172e0d3911b300b563d70d3e1e699bb5a004f622ff11225ac1b'
+digest='fae5a8d4b6eb79e40e3983418e1f65c7f3e6a6a1a829906a2827cf400a55d6da'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -2122,7 +2122,7 @@ format_pvesm_add() {
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining 625febdc6ca35765d2c55424cd49441d913781cd15e9d75f858940b4746a1bf7
+# CHAPTER joining 4e66a767219af8f8074be7ab94655b40fca49949e87e7b29deb1712eea51bff5
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -2176,17 +2176,22 @@ need_joinable() {
         'this node has no leftover files from an interrupted cluster join' "/etc/corosync/authkey exists, but the node is in no cluster. On a member, see: pvecm nodes. If $node is listed, run there: pvecm delnode $node. Then move the remaining files away here: systemctl stop corosync; mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf" test ! -e /etc/corosync/authkey
     valuables=$(list_data_lost_by_join)
     need --fault 'cluster.nothing_to_lose' 'joining would delete guests or settings from /etc/pve' \
-        'joining would delete nothing important from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables" test -z "$valuables"
+        'joining would delete nothing important from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. If a file remains after that, move it away: mv /etc/pve/FILE /root/. Found in /etc/pve: $valuables" test -z "$valuables"
 }
 
 # list_data_lost_by_join: prints the contents of /etc/pve that a join would discard: guests, storages, users and rules.
 list_data_lost_by_join() {
     cd /etc/pve 2>/dev/null || return 0
-    # used-guest-ids also lists the numbers of destroyed guests (register_used_id in PVE::GuestID).
+    # used-guest-ids also lists the numbers of destroyed guests (register_used_id in PVE::GuestID). token.cfg keeps
+    # the secrets of a deleted user (delete_user in PVE::API2::User), and user.cfg lists each token that still works.
     run_query find . -type f -size +0 ! -path ./virtual-guest/used-guest-ids '(' \
         -path './nodes/*.conf' -o -path '*/virtual-guest/*' -o -path '*/acme/*' -o -path '*/ceph*' -o \
         -name config -o -name 'pveproxy-ssl.*' -o -name '*.fw' -o -name multipath-overrides.conf -o \
-        -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')'
+        -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg \
+        ! -name token.cfg ! -name tfa.cfg ! -name domains.cfg ')'
+    # Deleting a user or a realm leaves these files with their defaults. Their other lines may be secret.
+    grep -s -l -v -x -F -e '{}' priv/tfa.cfg
+    grep -s -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
     [ ! -e storage.cfg ] || awk "$awk_sections"'
@@ -2795,6 +2800,7 @@ judge_member_logins() {
             case $login_error in
                 *'port 22: Connection refused'*) wrong_do="Port 22 of $node is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $sshd_unit. Otherwise a filter rejects the connection. Allow TCP port 22 between all nodes, in both directions." ;;
             esac
+            if is_closed_by_sshd "$login_error"; then wrong_do=$(advise_on_closed_login "$node"); fi
         fi
         return 1
     done
@@ -3024,7 +3030,7 @@ prepare_join() {
     within "$limit_unit" pmxcfs_is_up ||
         stop 'pmxcfs is not running: /etc/pve/.members is missing' 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster'
     valuables=$(list_data_lost_by_join)
-    if [ -n "$valuables" ]; then stop 'joining would delete configuration from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables"; fi
+    if [ -n "$valuables" ]; then stop 'joining would delete configuration from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. If a file remains after that, move it away: mv /etc/pve/FILE /root/. Found in /etc/pve: $valuables"; fi
 }
 
 # send_key: copies root's public key to the member. ssh asks for the password, unless the requirements have logged in.
@@ -3481,7 +3487,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
-# CHAPTER network-path 726f1fef49810daf7b786f57ec294e33bc447a129910e29ed9c5c15a05267889
+# CHAPTER network-path 68e6533f0361a4b328fd2b57a14b3fcc6a87c613750f0eb90c6bb2acdee8ef7e
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -3538,7 +3544,7 @@ is_closed_by_sshd() {
 
 # advise_on_closed_login NAME: prints where that node may reject the login.
 advise_on_closed_login() {
-    printf '%s\n' "sshd logs why it has closed the connection. See on $1: journalctl -b -u $sshd_unit"
+    printf '%s\n' "sshd logs why it has closed the connection, for example because of /etc/hosts.deny. See on $1: journalctl -b -u $sshd_unit"
 }
 
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
@@ -5883,7 +5889,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet d616a6dfcbe7bfeef6914760df9da89938ef34f5c4cceebe454ca1c2685663cd
+# RUNTIME 0.16.0 etcnet 11417d0a10cfc469f3b2161327651592ca4b4f86d88f295fd49038a03c52a0bc
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -21067,6 +21073,10 @@ new_hosts() {
             return is_own_address(ip) || is_other_ip_version || (name in is_mapped_earlier)
         }
         function is_described(name, ip) { return (name in described_ip) && described_ip[name] == ip }
+        function has_same_lines(text, other,    lines, i) {
+            for (i = split(text, lines, "\n") - 1; i > 0; i--) if (!index("\n" other, "\n" lines[i] "\n")) return 0
+            return length(text) == length(other)
+        }
         part == "described" && NF {
             ip = $1; fqdn = tolower($2); short_name[ip] = tolower($3)
             block_ips[++count] = described_ip[fqdn] = described_ip[short_name[ip]] = ip
@@ -21079,6 +21089,7 @@ new_hosts() {
         $0 == "# BEGIN " tag, $0 == "# END " tag {
             # A member that is no longer described keeps its entry. Only the lines of $extra_hosts have a tab.
             is_member_line = NF == 3 && !/\t/ && index(members, " " $3 " ")
+            if (NF == 3 && !/\t/) present_lines = present_lines $0 "\n"
             if (is_member_line && !(tolower($3) in described_ip)) member_lines = member_lines $0 "\n"
             for (i = 2; i <= NF; i++) if (is_described(tolower($i), ip)) is_mapped_earlier[tolower($i)]
             is_unclosed = $0 != "# END " tag
@@ -21105,7 +21116,10 @@ new_hosts() {
             if (is_unclosed) exit 1
             for (ip in is_canonical) if ((ip, short_name[ip]) in is_outside_block) block_line[ip] = ""
             for (i = 1; i <= count; i++) block = block block_line[block_ips[i]]
-            block = block member_lines ENVIRON["extra"]
+            block = block member_lines
+            # The order of the nodes does not matter here.
+            if (has_same_lines(block, present_lines)) block = present_lines
+            block = block ENVIRON["extra"]
             if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
             printf "%s", before_block block after_block
         }' part=described - part=present "$(existing /etc/hosts)"
@@ -21395,9 +21409,10 @@ want_time_serving() {
     fi
 }
 
-# warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster.
+# warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster. A plan
+# has already done that, and the warnings of an apply are repeated at its end, when the reading is old.
 warn_of_own_clock() {
-    if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
+    if [ "$phase" != want ] || [ "$call" = verify ] || is_following_plan; then return 0; fi
     local_directive=$(printf '%s\n' "$serving_lines" | grep -e '^local ') || return 0
     if grep -q -x -F -e "$local_directive" "$1"; then return 0; fi
     served_time=$(date -u '+%Y-%m-%d %H:%M:%S UTC')

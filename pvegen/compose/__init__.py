@@ -18,7 +18,7 @@ from pvegen.compose.membership import joins_through_api, needs_ssh_trust
 from pvegen.compose.table_steps import collect_secret_names, plan_stage, plan_stage_with_site_steps
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import NO_NETWORK, Script, Step
-from pvegen.tables.certificate.plan import list_certificate_nodes, list_joiners_with_certificates
+from pvegen.tables.certificate.plan import list_certificate_nodes
 from pvegen.targets import Target
 
 __all__ = ["Script", "Step", "plan_node_script_by_index", "plan_node_scripts"]
@@ -112,7 +112,6 @@ def _plan_script_values(view: View, target: Target, node: NodeView, steps: list[
         "has_object_secrets": bool(secrets["objects"]),
         "has_custom_certificate": bool(secrets["certificate"]),
         "has_subscription": bool(secrets["subscription"]),
-        "certified_joiners": " ".join(list_joiners_with_certificates(view)) if node.creates else "",
         "certificate_nodes": " ".join(list_certificate_nodes(view)),
         "watches": any(step.name == "watch" for step in steps),  # scheduled drift detection
         "has_copies": any(step.name == "copy" for step in steps),  # scheduled backups of /etc/pve

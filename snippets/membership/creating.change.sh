@@ -2,10 +2,8 @@
 # is unreliable.
 create_cluster() {
     before_pvecm stop 'names root-login'
-    if must_ask_others; then
-        # shellcheck disable=SC2086 # split into words on purpose
-        ask_others $other_nodes
-    fi
+    need_no_cluster_elsewhere
+    pause_for_silent_nodes
     run_pvecm create "$@"
     within "$limit_unit" pmxcfs_is_up # its last step restarts pmxcfs
     is_member || stop {{ m("create.failed") }} {{ m("create.failed_do", said=v("$run_output")) }}

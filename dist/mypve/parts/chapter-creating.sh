@@ -1,15 +1,17 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 18f0c0cbb35aa9a16652f5c328d5c9655fee89a128d839721c44d855dee839c6
+# CHAPTER creating fadf9083f0462b6dedb9910169a07a52c9b9c7ed8ee931aee0cb6ec210f5046c
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
     if [ "$phase" = need ]; then
-        # shellcheck disable=SC2086 # split into words
-        if [ "$call" = apply ] && must_ask_others; then ask_others $other_nodes; fi
+        if [ "$call" = apply ] || is_making_plan; then need_no_cluster_elsewhere; fi
     elif is_member; then
         same "this node is in cluster $cluster"
     else
+        if is_making_plan && [ -n "${silent_nodes:-}" ]; then
+            note_warning "These nodes do not answer: $silent_nodes. If $node was a member of cluster $cluster and has been reinstalled, do not apply this plan: it creates a second cluster, and two clusters can never be merged. Check on those nodes: pvecm status"
+        fi
         differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" \
             "cluster $cluster" "run pvecm create $* (irreversible)" '' create_cluster "$@"
         predict_membership create
@@ -31,30 +33,43 @@ must_ask_others() {
     [ -z "$new_cluster" ] && [ -z "${PVEGEN_NO_MEMBERS:-}" ] && ! is_member
 }
 
-# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster. It runs with the requirements, and
-# again on the new network, where it also lists those whose state is unknown.
-ask_others() {
+# need_no_cluster_elsewhere: stops if another node answers, and is not known to be outside the cluster. $silent_nodes
+# lists those that do not answer. It runs with the requirements, and again on the new network.
+need_no_cluster_elsewhere() {
+    silent_nodes=''
+    must_ask_others || return 0
     # Query them in parallel, because a node that is down takes until the timeout.
     other_states=$(
-        for other in "$@"; do
-            asked_name=${other%%=*} asked_address=${other#*=}
-            printf '%s %s\n' "$(get_remote_cluster_state "$asked_address" "$asked_name")" "$asked_name" &
+        for other in $other_nodes; do
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
         done
         wait
     )
-    found_members=$(printf '%s\n' "$other_states" | sed -n 's/^member //p' | paste -s -d ' ' -)
-    unknown_nodes=$(printf '%s\n' "$other_states" | sed -n 's/^unknown //p' | paste -s -d ' ' -)
+    found_members=$(list_nodes_in_state member)
+    used_nodes=$(list_nodes_in_state used)
+    silent_nodes=$(list_nodes_in_state silent)
     if [ -n "$found_members" ]; then
-        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($found_members) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $found_members is standalone (after a rename or a renewal, its certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
-    # If $PVEGEN_RUN is set, pvegen has asked the nodes itself, with its own login.
-    elif [ -n "$unknown_nodes" ] && [ "$phase" = want ] && [ -z "${PVEGEN_RUN:-}" ]; then
-        announce "cannot determine whether these nodes are in a cluster: $unknown_nodes. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
-        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
+        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If you do want a separate cluster: sh $again apply --new-cluster"
+    elif [ -n "$used_nodes" ]; then
+        stop "these nodes may already be in the cluster, because no fresh installation has their certificate: $used_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
     fi
 }
 
-# get_remote_cluster_state ADDRESS [NAME]: prints member, outsider, down or unknown. If root cannot log in by key, the
-# certificate decides: another CA that has signed several belongs to a cluster, as does a described custom or ACME one.
+# list_nodes_in_state STATE: prints the nodes that have it in $other_states.
+list_nodes_in_state() {
+    printf '%s\n' "$other_states" | sed -n "s/^$1 //p" | sort | paste -s -d ' ' -
+}
+
+# pause_for_silent_nodes: names the risk before the cluster is created, unless a plan or pvegen has done that.
+pause_for_silent_nodes() {
+    if [ -z "$silent_nodes" ] || is_following_plan || [ -n "${PVEGEN_RUN:-}" ]; then return 0; fi
+    announce "cannot determine whether these nodes are in a cluster: $silent_nodes. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
+    if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
+}
+
+# get_remote_cluster_state ADDRESS: prints "member" or "outsider" if root can log in by key. Otherwise a node is an
+# "outsider" only if its web interface is that of a fresh installation. With any other certificate it is "used", and
+# without one it is "silent".
 get_remote_cluster_state() {
     if ssh_answer=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
         load_corosync_conf <<END
@@ -64,23 +79,26 @@ END
         return 0
     fi
     web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
-    # A closed port is expected only where new nodes, such as this one, run no pveproxy. Elsewhere it may hide a member.
-    look_at_unit pveproxy
-    if [ "$unit_active" != active ]; then
-        case $web_answer in *'Connection refused'*) echo down && return 0 ;; esac
-    fi
-    certificate_facts=$(printf '%s\n' "$web_answer" 2>/dev/null |
-        openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
-    own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
-    # The facts are "issuer=NAME serial=NUMBER ISSUER-HASH ", or empty without a certificate.
-    pve_issuer='PVE Cluster Manager CA' first_serial='serial=01 '
+    case $web_answer in
+        *'BEGIN CERTIFICATE'*)
+            if is_first_certificate "$web_answer"; then echo outsider; else echo used; fi
+            ;;
+        *'Connection refused'*)
+            # That is expected only where new nodes, such as this one, run no pveproxy. Elsewhere it may hide a member.
+            look_at_unit pveproxy
+            if [ "$unit_active" = active ]; then echo silent; else echo outsider; fi
+            ;;
+        *) echo silent ;;
+    esac
+}
+
+# is_first_certificate TEXT: returns whether the text has the first certificate of a Proxmox VE CA. A node that has
+# joined a cluster has a later one (gen_pve_ssl_cert in PVE::Cluster::Setup).
+is_first_certificate() {
+    certificate_facts=$(printf '%s\n' "$1" | openssl x509 -noout -issuer -serial)
     case $certificate_facts in
-        *"$pve_issuer"*"$first_serial"*) echo outsider ;;
-        # A clone has the same CA, but so does a cluster that this node was removed from.
-        *"$pve_issuer"*" ${own_authority:-none} "*) echo unknown ;;
-        *"$pve_issuer"*) echo member ;;
-        issuer=*) if is_word "${2:-}" "${certified_joiners:-}"; then echo member; else echo unknown; fi ;;
-        *) case $ssh_answer in *'connect to host'*) echo down ;; *) echo unknown ;; esac ;;
+        issuer=*'PVE Cluster Manager CA'*"${line_break}serial=01") return 0 ;;
+        *) return 1 ;;
     esac
 }
 
@@ -94,10 +112,8 @@ describe_create_cluster() {
 # is unreliable.
 create_cluster() {
     before_pvecm stop 'names root-login'
-    if must_ask_others; then
-        # shellcheck disable=SC2086 # split into words on purpose
-        ask_others $other_nodes
-    fi
+    need_no_cluster_elsewhere
+    pause_for_silent_nodes
     run_pvecm create "$@"
     within "$limit_unit" pmxcfs_is_up # its last step restarts pmxcfs
     is_member || stop 'pvecm create did not create the cluster' "Fix the cause, then run apply here again. pvecm printed: $run_output"

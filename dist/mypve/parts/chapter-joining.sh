@@ -9,7 +9,7 @@
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining 625febdc6ca35765d2c55424cd49441d913781cd15e9d75f858940b4746a1bf7
+# CHAPTER joining 4e66a767219af8f8074be7ab94655b40fca49949e87e7b29deb1712eea51bff5
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -63,17 +63,22 @@ need_joinable() {
         'this node has no leftover files from an interrupted cluster join' "/etc/corosync/authkey exists, but the node is in no cluster. On a member, see: pvecm nodes. If $node is listed, run there: pvecm delnode $node. Then move the remaining files away here: systemctl stop corosync; mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf" test ! -e /etc/corosync/authkey
     valuables=$(list_data_lost_by_join)
     need --fault 'cluster.nothing_to_lose' 'joining would delete guests or settings from /etc/pve' \
-        'joining would delete nothing important from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables" test -z "$valuables"
+        'joining would delete nothing important from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. If a file remains after that, move it away: mv /etc/pve/FILE /root/. Found in /etc/pve: $valuables" test -z "$valuables"
 }
 
 # list_data_lost_by_join: prints the contents of /etc/pve that a join would discard: guests, storages, users and rules.
 list_data_lost_by_join() {
     cd /etc/pve 2>/dev/null || return 0
-    # used-guest-ids also lists the numbers of destroyed guests (register_used_id in PVE::GuestID).
+    # used-guest-ids also lists the numbers of destroyed guests (register_used_id in PVE::GuestID). token.cfg keeps
+    # the secrets of a deleted user (delete_user in PVE::API2::User), and user.cfg lists each token that still works.
     run_query find . -type f -size +0 ! -path ./virtual-guest/used-guest-ids '(' \
         -path './nodes/*.conf' -o -path '*/virtual-guest/*' -o -path '*/acme/*' -o -path '*/ceph*' -o \
         -name config -o -name 'pveproxy-ssl.*' -o -name '*.fw' -o -name multipath-overrides.conf -o \
-        -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')'
+        -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg \
+        ! -name token.cfg ! -name tfa.cfg ! -name domains.cfg ')'
+    # Deleting a user or a realm leaves these files with their defaults. Their other lines may be secret.
+    grep -s -l -v -x -F -e '{}' priv/tfa.cfg
+    grep -s -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
     [ ! -e storage.cfg ] || awk "$awk_sections"'
@@ -682,6 +687,7 @@ judge_member_logins() {
             case $login_error in
                 *'port 22: Connection refused'*) wrong_do="Port 22 of $node is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $sshd_unit. Otherwise a filter rejects the connection. Allow TCP port 22 between all nodes, in both directions." ;;
             esac
+            if is_closed_by_sshd "$login_error"; then wrong_do=$(advise_on_closed_login "$node"); fi
         fi
         return 1
     done
@@ -911,7 +917,7 @@ prepare_join() {
     within "$limit_unit" pmxcfs_is_up ||
         stop 'pmxcfs is not running: /etc/pve/.members is missing' 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster'
     valuables=$(list_data_lost_by_join)
-    if [ -n "$valuables" ]; then stop 'joining would delete configuration from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables"; fi
+    if [ -n "$valuables" ]; then stop 'joining would delete configuration from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. If a file remains after that, move it away: mv /etc/pve/FILE /root/. Found in /etc/pve: $valuables"; fi
 }
 
 # send_key: copies root's public key to the member. ssh asks for the password, unless the requirements have logged in.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
-# CHAPTER network-path 726f1fef49810daf7b786f57ec294e33bc447a129910e29ed9c5c15a05267889
+# CHAPTER network-path 68e6533f0361a4b328fd2b57a14b3fcc6a87c613750f0eb90c6bb2acdee8ef7e
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -57,7 +57,7 @@ is_closed_by_sshd() {
 
 # advise_on_closed_login NAME: prints where that node may reject the login.
 advise_on_closed_login() {
-    printf '%s\n' "sshd logs why it has closed the connection. See on $1: journalctl -b -u $sshd_unit"
+    printf '%s\n' "sshd logs why it has closed the connection, for example because of /etc/hosts.deny. See on $1: journalctl -b -u $sshd_unit"
 }
 
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.

@@ -178,6 +178,10 @@ new_hosts() {
             return is_own_address(ip) || is_other_ip_version || (name in is_mapped_earlier)
         }
         function is_described(name, ip) { return (name in described_ip) && described_ip[name] == ip }
+        function has_same_lines(text, other,    lines, i) {
+            for (i = split(text, lines, "\n") - 1; i > 0; i--) if (!index("\n" other, "\n" lines[i] "\n")) return 0
+            return length(text) == length(other)
+        }
         part == "described" && NF {
             ip = $1; fqdn = tolower($2); short_name[ip] = tolower($3)
             block_ips[++count] = described_ip[fqdn] = described_ip[short_name[ip]] = ip
@@ -190,6 +194,7 @@ new_hosts() {
         $0 == "# BEGIN " tag, $0 == "# END " tag {
             # A member that is no longer described keeps its entry. Only the lines of $extra_hosts have a tab.
             is_member_line = NF == 3 && !/\t/ && index(members, " " $3 " ")
+            if (NF == 3 && !/\t/) present_lines = present_lines $0 "\n"
             if (is_member_line && !(tolower($3) in described_ip)) member_lines = member_lines $0 "\n"
             for (i = 2; i <= NF; i++) if (is_described(tolower($i), ip)) is_mapped_earlier[tolower($i)]
             is_unclosed = $0 != "# END " tag
@@ -216,7 +221,10 @@ new_hosts() {
             if (is_unclosed) exit 1
             for (ip in is_canonical) if ((ip, short_name[ip]) in is_outside_block) block_line[ip] = ""
             for (i = 1; i <= count; i++) block = block block_line[block_ips[i]]
-            block = block member_lines ENVIRON["extra"]
+            block = block member_lines
+            # The order of the nodes does not matter here.
+            if (has_same_lines(block, present_lines)) block = present_lines
+            block = block ENVIRON["extra"]
             if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
             printf "%s", before_block block after_block
         }' part=described - part=present "$(existing /etc/hosts)"

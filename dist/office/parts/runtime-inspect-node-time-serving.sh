@@ -12,9 +12,10 @@ want_time_serving() {
     fi
 }
 
-# warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster.
+# warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster. A plan
+# has already done that, and the warnings of an apply are repeated at its end, when the reading is old.
 warn_of_own_clock() {
-    if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
+    if [ "$phase" != want ] || [ "$call" = verify ] || is_following_plan; then return 0; fi
     local_directive=$(printf '%s\n' "$serving_lines" | grep -e '^local ') || return 0
     if grep -q -x -F -e "$local_directive" "$1"; then return 0; fi
     served_time=$(date -u '+%Y-%m-%d %H:%M:%S UTC')

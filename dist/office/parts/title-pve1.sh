@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='49d6271e8ae6873d6057eb2ab57493d50dd70aa34b9f96f4f9a61d0608bebcd5'
+digest='ed8876f2b41dc1f4b423854ca98f8fa42ed3f811953bf3fb6b7e99165af3a38d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

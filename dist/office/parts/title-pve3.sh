@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0a907a0355315f8fb70e10fc26ded876623e64482f7c25d243df13437dc9971f'
+digest='9dfc4f1b39272414eda619735a9cc55a3b4acf996e5286fb5e6bcdf63884833a'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import Step
-from pvegen.tables.acme.derivation import list_acme_domains
 from pvegen.targets import Target
 
 NAME = "certificate"
@@ -33,12 +32,6 @@ def list_certificate_secrets(_: View, node: NodeView) -> list[str]:
 def list_certificate_nodes(view: View) -> list[str]:
     """Returns the cluster members with a custom certificate. A standalone node is no member."""
     return [node.name for node in view.nodes if view.is_cluster and node.node.custom_certificate]
-
-
-def list_joiners_with_certificates(view: View) -> list[str]:
-    """Returns the joining nodes that get a certificate from outside the cluster: a custom one, or one by ACME."""
-    joiners = (node for node in view.nodes if not node.creates)
-    return [node.name for node in joiners if node.node.custom_certificate or list_acme_domains(node.node)]
 
 
 def format_install_command(node: str) -> str:

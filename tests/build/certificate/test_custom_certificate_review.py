@@ -50,17 +50,3 @@ def test_diff_names_the_manual_step_and_leaves_a_certificate_that_is_no_longer_d
     for old, new, risk in ((without, custom, "certificate"), (custom, without, "left")):
         (change,) = compare_clusters(old, TARGET, new, TARGET).changes
         assert (change.key, change.effects[0]) == ("node[pve2].custom_certificate", ("certificate", risk, ["pve2"]))
-
-
-def test_the_first_node_knows_which_joiners_get_a_custom_or_acme_certificate(tmp_path: Path) -> None:
-    """It takes such a certificate as a sign of an existing cluster, and then creates no second one."""
-    by_acme = '[[node]]\nname = "pve3"\naddress = "10.0.0.3/24"\n[node.acme]\ndomains = ["pve3.example.org"]\n'
-    by_acme += '[[acme.account]]\nname = "default"\ncontact = ["ops@example.org"]\n'
-    text = (
-        workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
-        + "custom_certificate = true\n"
-        + by_acme
-    )
-    first, *others = workstation.render_scripts(workstation.load_view_from_text(text, tmp_path))
-    assert "certified_joiners='pve2 pve3'" in first.head
-    assert not any("certified_joiners" in script.head for script in others)

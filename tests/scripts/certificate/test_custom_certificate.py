@@ -10,6 +10,7 @@ import tomllib
 from collections.abc import Callable, Iterator
 
 import pytest
+from helpers.messages import has_script_message
 from sandbox import Sandbox
 from sandbox.shells import KINDS
 
@@ -255,12 +256,12 @@ def test_a_name_mismatch_near_expiry_and_acme_domains_cause_warnings(box: Sandbo
 
 def test_a_reinstalled_first_node_recognizes_a_member_by_its_custom_certificate(authority: Authority) -> None:
     """Without a login, only the certificate shows that pve2 is in a cluster, and it is not from the cluster's CA."""
-    with Nodes(describe_plain_nodes("alt-p11", ["", CUSTOM])) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2)) as nodes:
         nodes.prepare("pve2")
         nodes["pve2"].run("pvecm updatecerts").check()
         place(nodes["pve2"], authority.issue("pve2.example.org"))
         nodes["pve2"].run("systemctl restart pvedaemon pveproxy").check()
-        assert "already in a cluster: pve2" in get_bail_reason(nodes.apply("pve1").expect(78))
+        assert has_script_message(get_bail_reason(nodes.apply("pve1").expect(78)), "create.may_exist", names="pve2")
 
 
 @pytest.mark.weekly

@@ -6,6 +6,7 @@ import functools
 from collections.abc import Iterator
 
 import pytest
+from helpers.messages import has_script_message
 from sandbox import Sandbox, Saved, make_once
 from sandbox.fixtures import HOSTS
 
@@ -185,9 +186,9 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
         private, public = get_root_key("pve1 anew")
         reinstalled.put("/root/.ssh/id_rsa", private, 0o600)
         reinstalled.put("/root/.ssh/id_rsa.pub", public)
-        done = nodes.apply("pve1")
-        assert done.status == 78 and "already in a cluster: pve2" in get_bail_reason(done), done
-        assert "move the [[node]] table of a member (pve2) to the top" in str(done.tap.failures()[0].yaml["help"])
+        for done in nodes.call("pve1", "plan", "/root/plan"), nodes.apply("pve1"):
+            assert done.status == 78 and has_script_message(get_bail_reason(done), "create.may_exist", names="pve2")
+            assert has_script_message(str(done.tap.failures()[0].yaml["help"]), "create.may_exist_do")
         assert reinstalled.calls("pvecm") == [] and not reinstalled.exists("/etc/pve/corosync.conf")
         assert nodes.call("pve2", "apply", "--new-cluster", tap=False).status == 64
         nodes.apply("pve1", "--new-cluster").expect(0)

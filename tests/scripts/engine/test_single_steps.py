@@ -89,7 +89,7 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
         fresh.run("ssh-keyscan 10.0.0.252 2>/dev/null >/root/.ssh/known_hosts").check()
         stopped = nodes.apply("pve1").expect(78)
         assert "already in a cluster: pve2" in get_bail_reason(stopped)
-        assert "(pve2) to the top" in stopped.tap.failures()[-1].yaml["help"]
+        assert has_script_message(stopped.tap.failures()[-1].yaml["help"], "create.exists_do")
         assert list_create_and_add_calls(fresh) == []
 
 
@@ -104,9 +104,12 @@ def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
 
 @pytest.mark.weekly
 @pytest.mark.parametrize("running", [["pve1", "pve2"], ["pve1"]])
-def test_a_node_that_is_off_or_not_set_up_is_not_reported(running: list[str]) -> None:
+def test_a_node_that_is_off_is_reported_but_not_one_that_is_not_set_up(running: list[str]) -> None:
+    is_off = "pve2" not in running
     with Nodes(describe_plain_nodes("alt-p8", 2), running) as nodes:
-        assert not has_script_message(nodes.apply("pve1").expect(0).stdout, "create.silent")
+        nodes.call("pve1", "plan", "/root/plan").expect(2)
+        assert has_script_message(nodes["pve1"].read("/root/plan"), "create.unknown") == is_off
+        assert has_script_message(nodes.apply("pve1").expect(0).stdout, "create.silent") == is_off
 
 
 @pytest.mark.weekly

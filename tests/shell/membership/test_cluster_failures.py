@@ -20,37 +20,55 @@ def shell(tmp_path: Path) -> ShellRunner:
 def test_a_cluster_is_created_only_if_no_other_node_has_it(shell: ShellRunner) -> None:
     setup = succeeding("before_pvecm", "pmxcfs_is_up") + printing("get_remote_cluster_state", "outsider")
     setup += f"run_output=''; run_pvecm() {{ trace run_pvecm; {MEMBER} }}"
-    exists, silent = printing("get_remote_cluster_state", "member"), printing("get_remote_cluster_state", "unknown")
+    exists, used, silent = (printing("get_remote_cluster_state", state) for state in ("member", "used", "silent"))
+    planning = "phase=need call=check is_planning=yes"
     table = {
         "": Outcome(0, "run_pvecm"),
         MEMBER: Outcome(),
         exists: Outcome(1, "", "create.exists"),
         f"{exists}phase=need": Outcome(78, "", "create.exists"),
+        f"{exists}{planning}": Outcome(78, "", "create.exists"),
         f"{exists}{MEMBER}phase=need": Outcome(),
         f"{exists}phase=need call=check": Outcome(),
         f"{exists}new_cluster=yes": Outcome(0, "run_pvecm"),
+        used: Outcome(1, "", "create.may_exist"),
+        f"{used}phase=need": Outcome(78, "", "create.may_exist"),
+        f"{used}{planning}": Outcome(78, "", "create.may_exist"),
+        f"{used}new_cluster=yes": Outcome(0, "run_pvecm"),
+        f"{used}PVEGEN_NO_MEMBERS=yes": Outcome(0, "run_pvecm"),
         silent: Outcome(0, "run_pvecm", "create.silent"),
         f"{silent}phase=need": Outcome(),
+        f"{silent}{planning}; want_cluster small; phase=want; differs() {{ :; }}; predict_membership() {{ :; }}": Outcome(
+            0, "", "create.unknown"
+        ),
         f"{silent}PVEGEN_RUN=1": Outcome(0, "run_pvecm"),
         failing("run_pvecm"): Outcome(1, "", "create.failed"),
     }
     assert_node_outcomes(shell, "want_cluster small", table, setup=setup)
 
 
-def test_the_login_or_else_the_certificate_shows_whether_a_node_is_a_member(shell: ShellRunner) -> None:
-    shell.mock("openssl", 'case $* in *-subject_hash*) echo own ;; *-issuer*) echo "$issuer" ;; esac')
-    setup = "export issuer=''; unit_active=active\n" + succeeding("look_at_unit") + failing("ssh_to")
+def test_a_node_is_outside_the_cluster_only_if_its_login_or_a_fresh_certificate_shows_it(shell: ShellRunner) -> None:
+    shell.mock(
+        "openssl",
+        'case $1 in s_client) echo "$web" ;; *) cat >/dev/null; printf "issuer=%s\\nserial=%s\\n" "$issuer" "$serial" ;; esac',
+    )
+    setup = "export web='-----BEGIN CERTIFICATE-----' issuer='O = PVE Cluster Manager CA' serial=01\n"
+    setup += "unit_active=active\n" + succeeding("look_at_unit") + failing("ssh_to")
     states = {
         printing("ssh_to", "cluster_name: small"): "member",
         printing("ssh_to", "cluster_name: other"): "outsider",
-        "issuer='issuer=PVE Cluster Manager CA serial=01 other'": "outsider",
-        "issuer='issuer=PVE Cluster Manager CA serial=02 other'": "member",
-        "issuer='issuer=PVE Cluster Manager CA serial=02 own'": "unknown",
-        "issuer=issuer=ACME": "unknown",
-        "issuer=issuer=ACME certified_joiners=pve2": "member",
+        "": "outsider",
+        "serial=02": "used",
+        "serial=0100": "used",
+        "serial=''": "used",
+        "issuer=ACME": "used",
+        "web=''": "silent",
+        "web='No route to host'": "silent",
+        "web='Connection refused'": "silent",
+        "web='Connection refused' unit_active=inactive": "outsider",
     }
     table = {situation: Outcome(0, "", f"{state}\n") for situation, state in states.items()}
-    assert_node_outcomes(shell, "get_remote_cluster_state 10.0.0.2 pve2", table, setup=setup)
+    assert_node_outcomes(shell, "get_remote_cluster_state 10.0.0.2", table, setup=setup)
 
 
 def test_pvecm_waits_for_the_steps_that_it_depends_on(shell: ShellRunner) -> None:
