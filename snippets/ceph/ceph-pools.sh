@@ -25,6 +25,7 @@ want_ceph_pool_settings() {
         want_new_pool "$@" || return 0
     fi
     if [ "$(get_pool_setting "$ceph_pool" type)" = replicated ]; then
+        expect_stated_pool_sizes "$@"
         want_existing_pool
     else
         report_manual_task {{ fault("ceph.erasure", pool=v("$ceph_pool")) }} {{ m("ceph.erasure_do") }}
@@ -128,7 +129,6 @@ want_new_pool() {
 
 # want_existing_pool: changes the settings that differ, if Ceph is ready for that.
 want_existing_pool() {
-    expect_stated_pool_sizes "$new_size" "$new_min_size"
     if ! read_pool_rule "$ceph_pool"; then
         failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
     elif [ "$rule_kind" = custom ] && is_class_changing; then

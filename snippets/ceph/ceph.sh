@@ -127,7 +127,7 @@ want_ceph_pool() {
     set -- "$@" ${ceph_size:+--size "$ceph_size"} ${ceph_min_size:+--min_size "$ceph_min_size"}
     thing_lacks=''
     if has_ceph_pool; then
-        expect_stated_pool_sizes '' ''
+        expect_stated_pool_sizes name="$ceph_pool"
         same "$thing"
     elif change_thing pveceph pool create "$@" --pg_num 32; then
         read_osd_map
@@ -150,10 +150,13 @@ get_pool_setting() {
         field["record"] == "pool" && name == ENVIRON["pool"] "" && field[key] != "-" { print field[key] }'
 }
 
-# expect_stated_pool_sizes SIZE MIN-SIZE: calls expect_stated_key for these described values of $ceph_pool.
+# expect_stated_pool_sizes KEY=VALUE...: calls expect_stated_key for the sizes of $ceph_pool, given its described keys.
 expect_stated_pool_sizes() {
-    expect_stated_key "ceph-pool/$ceph_pool" ceph.pool.size "$1" get_pool_setting "$ceph_pool" size
-    expect_stated_key "ceph-pool/$ceph_pool" ceph.pool.min_size "$2" get_pool_setting "$ceph_pool" min_size
+    for size_key in size min_size; do
+        find_stated_value "$size_key" "$@"
+        expect_stated_key "ceph-pool/$ceph_pool" "ceph.pool.$size_key" "$found_stated_value" \
+            get_pool_setting "$ceph_pool" "$size_key"
+    done
 }
 
 # read_osd_map: sets $osd_map to the records of list_osd_map. It fails, and leaves it empty, if Ceph does not answer.

@@ -84,4 +84,11 @@ def test_each_key_with_safe_values_is_kept_and_judged_by_a_step() -> None:
     judged = {f"{prefix.removesuffix('/')}.{option}" for prefix, option in OPTIONS}
     code = read_chapters("host-files", "datasets", "ceph")
     for name in {pattern.partition("=")[0] for pattern in format_safe_values()} - judged:
-        assert f" {name} " in code
+        assert f" {name} " in code or name in ("ceph.pool.size", "ceph.pool.min_size")
+
+
+@pytest.mark.parametrize("key", ["size", "min_size"])
+def test_a_pool_must_not_keep_a_deleted_size_of_one(tmp_path: Path, key: str) -> None:
+    judge = f"{read_chapters('ceph')}\nget_pool_setting() {{ echo 1; }}; ceph_pool=vms; expect_stated_pool_sizes"
+    assert run(tmp_path, "apply", f"{judge} {key}=1") == []
+    assert run(tmp_path, "verify", judge) == [f"stated.unsafe|subject=ceph-pool/vms|key={key}"]
