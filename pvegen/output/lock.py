@@ -1,7 +1,7 @@
 """Locks a folder, so that only one of the user's processes at a time works in it.
 
 The lock file is in the user's cache folder, so that the locked folder stays clean and may be read-only. Without a cache
-folder, nothing is locked.
+folder that supports locks, nothing is locked.
 """
 
 from __future__ import annotations
@@ -28,13 +28,13 @@ def lock_folder(folder: Path) -> Iterator[None]:
     import filelock  # loads slowly
 
     locks = find_cache_folder("locks")
-    if locks is None or not os.access(locks, os.W_OK):
-        yield
-        return
     name = hashlib.sha256(os.fsencode(os.path.realpath(folder))).hexdigest()
-    try:
-        acquired = filelock.FileLock(Path(locks, name)).acquire(timeout=LIMIT)
-    except filelock.Timeout:
-        raise BlockingIOError(errno.EAGAIN, "another build is writing there") from None
-    with acquired:
+    with contextlib.ExitStack() as held:
+        try:
+            if locks is not None:
+                held.enter_context(filelock.FileLock(Path(locks, name)).acquire(timeout=LIMIT))
+        except filelock.Timeout:
+            raise BlockingIOError(errno.EAGAIN, "another build is writing there") from None
+        except (OSError, NotImplementedError):
+            pass  # the cache folder is full or read-only, or its file system has no locks
         yield

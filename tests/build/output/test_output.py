@@ -13,6 +13,7 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -397,6 +398,35 @@ def test_a_build_needs_no_cache_folder(dist: Path, monkeypatch: pytest.MonkeyPat
     monkeypatch.setenv("XDG_CACHE_HOME", os.devnull)
     output.write_folders(dist, NEW)
     assert _contains_exactly(dist, NEW)
+
+
+@pytest.mark.skipif(os.name == "nt", reason="Windows has no flock")
+@pytest.mark.parametrize(
+    ("function", "number"),
+    [
+        ("fcntl.flock", errno.ENOLCK),
+        ("fcntl.flock", errno.ENOSYS),
+        ("fcntl.flock", errno.EOPNOTSUPP),
+        ("os.open", errno.EROFS),
+        ("os.open", errno.EDQUOT),
+        ("os.open", errno.EACCES),
+    ],
+)
+@pytest.mark.filterwarnings("ignore:flock not supported")
+def test_a_build_needs_no_working_lock(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, function: str, number: int
+) -> None:
+    failures = []
+
+    def fail(*_: object, **__: object) -> None:
+        failures.append(number)
+        raise OSError(number, os.strerror(number))
+
+    import_module("filelock")
+    with monkeypatch.context() as patch:
+        patch.setattr(function, fail)
+        with lock.lock_folder(tmp_path):
+            assert failures
 
 
 def test_waiting_for_another_build_times_out_with_an_error(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
