@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import contextlib
 import os
+import shutil
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
 
 from pvegen.bundle import archive, make_bundle_error
@@ -26,13 +28,39 @@ def read_bundle_bytes(path: Path) -> bytes:
 
 def write_atomically(path: Path, data: bytes, mode: int = 0o644) -> None:
     """Replaces a file atomically: after any failure, it has either its old or its new content."""
+    _replace_file(path, data, lambda temporary: os.chmod(temporary, mode))
+
+
+def rewrite_atomically(path: Path, data: bytes) -> None:
+    """Replaces the content of a user's file atomically. It keeps its permissions, its ACL and the links that name it.
+
+    It also keeps its owner and its group, as far as this user may assign them.
+    """
+    path = path.resolve()
+
+    def copy_metadata(temporary: str) -> None:
+        if hasattr(os, "chown"):
+            status = path.stat()
+            with contextlib.suppress(OSError):
+                os.chown(temporary, -1, status.st_gid)
+            with contextlib.suppress(OSError):
+                os.chown(temporary, status.st_uid, -1)
+        shutil.copystat(path, temporary)
+        os.utime(temporary)
+
+    _replace_file(path, data, copy_metadata)
+
+
+def _replace_file(path: Path, data: bytes, set_metadata: Callable[[str], None]) -> None:
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
         descriptor, name = tempfile.mkstemp(prefix=".pvegen-", dir=path.parent)
         try:
             with open(descriptor, "wb") as stream:
                 stream.write(data)
-            os.chmod(name, mode)
+                stream.flush()
+                os.fsync(descriptor)
+            set_metadata(name)
             os.replace(name, path)
         except BaseException:
             with contextlib.suppress(OSError):

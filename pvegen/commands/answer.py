@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import stat
 import sys
 from collections.abc import Sequence
 from functools import partial
@@ -106,7 +105,7 @@ def _add_to_gitignore(path: Path, names: Sequence[str]) -> None:
         files.write_atomically(path, b"*\n")
         return
     try:
-        present, mode = path.read_bytes(), stat.S_IMODE(path.stat().st_mode)
+        present = path.read_bytes()
     except OSError as error:
         raise _make_error("unreadable", path=path, why=error) from error
 
@@ -115,7 +114,7 @@ def _add_to_gitignore(path: Path, names: Sequence[str]) -> None:
     missing = "".join(f"/{name}\n" for name in names if not patterns & {b"*", f"/{name}".encode()})
     if missing:
         separator = b"\n" if present and not present.endswith(b"\n") else b""
-        files.write_atomically(path, present + separator + missing.encode(), mode)
+        files.rewrite_atomically(path, present + separator + missing.encode())
 
 
 def _check_positional_names(view: View, target: Target) -> None:

@@ -40,11 +40,12 @@ def command(file: str, targets: str | None) -> int:
     edits = convert_files(files, old)
     converted = files.load(edits.texts, all_targets, as_baseline=True)
     view = get_valid_description_or_exit(converted)
-    files.write(edits.texts)
 
-    print_wrapped(migration_message("converted", file=file, format=old.format), *edits.messages, "")
+    # A second run cannot find the differences, so they are shown before any file is replaced.
     for path, text in list_differences(view, all_targets.load(old.cluster.target), old.format):
         source, written = converted.source.find_origin(path)
         print_wrapped(f"{os.fspath(files.folder / source.name)}:{source.locate(written).line}: {text}")
+    files.write(edits.texts)
+    print_wrapped("", migration_message("converted", file=file, format=old.format), *edits.messages)
     print_wrapped("", migration_message("next", file="" if file == DEFAULT else f" {file}"))
     return 0

@@ -7,6 +7,7 @@ bracket, key, bracket and pairs. A pair has the children key, "=" and value. An 
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
@@ -111,6 +112,18 @@ class TomlEditor:
                 self._delete_section(self._sections[path])
             else:
                 self._delete_value(path)
+        self._commit()
+
+    def delete_keeping_comments(self, path: Path) -> None:
+        """Delete a key. Its comments take its place, or move above the outermost key that contains it."""
+        keys = (self._pairs[prefix] for prefix in _list_prefixes(_normalize(path)) if prefix in self._pairs)
+        outermost = next(keys)
+        position, indent = self._find_line_start(outermost.start_byte), self._get_indent(outermost)
+        comments = _list_comments(self._root)
+        self.delete(path)
+        remaining = Counter(_list_comments(self._root))
+        deleted = (Counter(comments) - remaining).elements()
+        self._insert(position, "".join(f"{indent}{comment}\n" for comment in deleted))
         self._commit()
 
     def move_items(self, sources: Mapping[Path, Path]) -> None:
@@ -365,6 +378,12 @@ def _list_elements(node: Node) -> list[Node]:
     if node.type == "array":
         return [child for child in node.named_children if child.type != "comment"]
     return [child for child in node.children if child.type == "pair"]
+
+
+def _list_comments(node: Node) -> list[str]:
+    if node.type == "comment":
+        return [(node.text or b"").decode()]
+    return [comment for child in node.children for comment in _list_comments(child)]
 
 
 def _find_comma(element: Node) -> Node | None:

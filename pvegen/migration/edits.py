@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import os
 import pathlib
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pvegen.describe.load import list_included_files, load_unchecked_description
+from pvegen.describe.load import list_included_files
 from pvegen.describe.model.description import FORMAT, Description
+from pvegen.describe.parsing.reader import UnreadableDescription, read_description_file
 from pvegen.document.editor import TomlEditor
 from pvegen.document.source import Path, Source
 from pvegen.migration import migration_message
@@ -33,7 +35,7 @@ def convert_files(files: DescriptionFiles, description: Description) -> Edits:
 
     for path, job_id in _list_empty_guest_lists(description, source):
         file, written = source.find_origin(path)
-        editors[names[file]].delete(written)
+        editors[names[file]].delete_keeping_comments(written)
         messages.append(migration_message("deleted_guests", file=files.folder / names[file], id=job_id))
 
     new_rules: dict[str, dict[Path, list[dict[str, str]]]] = defaultdict(lambda: defaultdict(list))
@@ -62,14 +64,25 @@ def _affects_other_clusters(blocked: BlockedPort, included: str, files: Descript
     if blocked.port.is_for_acme:
         return True
     with_ports = [name for name, text in files.texts.items() if TomlEditor(text).has_value(("firewall", "allow"))]
-    return with_ports != [included] or _is_included_in_format_3(files.folder, included)
-
-
-def _is_included_in_format_3(folder: pathlib.Path, included: str) -> bool:
-    for path in folder.glob("*.toml"):
-        if included not in list_included_files(path):
-            continue
-        view = load_unchecked_description(path)
-        if view is None or view.description.format == FORMAT:
+    if with_ports != [included]:
+        return True
+    shared = (files.folder / included).resolve()
+    suffixes = {".toml", pathlib.PurePath(files.main).suffix.lower()}
+    # A description includes only files below its own folder, also through symbolic links.
+    for folder in shared.parents:
+        candidates = [path for path in folder.glob("*") if path.suffix.lower() in suffixes and os.path.isfile(path)]
+        if any(_may_include_in_format_3(path, shared) for path in candidates):
             return True
     return False
+
+
+def _may_include_in_format_3(path: pathlib.Path, shared: pathlib.Path) -> bool:
+    """Returns False if a file is known not to include the shared one, or to have an old format."""
+    try:
+        _, data, syntax_errors = read_description_file(os.fspath(path))
+    except UnreadableDescription as unreadable:
+        return unreadable.source.text is None or "include" in unreadable.source.text
+    if syntax_errors:
+        return True
+    included = [os.path.realpath(path.parent / name) for name in list_included_files(path)]
+    return os.fspath(shared) in included and data.get("format") not in (1, 2)

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import difflib
 import os
-import stat
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack
 from pathlib import Path
 
-from pvegen.bundle.file import write_atomically
+from pvegen.bundle.file import rewrite_atomically
 from pvegen.describe.load import LoadResult, list_included_files, load_description_text
 from pvegen.describe.parsing.includes import merge_included_files
 from pvegen.describe.parsing.reader import Read, parse_description_bytes
@@ -60,17 +59,19 @@ class DescriptionFiles:
             yield from difflib.unified_diff(old, new, path, path, lineterm="")
 
     def write(self, texts: Texts) -> None:
-        """Replace all edited files, or none. Raises UserError if a file has changed on disk, or cannot be written."""
+        """Replace all edited files, or none. Raises UserError if a file has changed on disk, or cannot be written.
+
+        The main file comes last, so that a killed conversion leaves the old format, and can be repeated.
+        """
         for name, content in self._contents.items():
             if (self.folder / name).read_bytes() != content:
                 raise pull_error("edited_meanwhile", file=self.folder / name)
 
         with ExitStack() as undo:
-            for name in self.list_edited(texts):
-                path = (self.folder / name).resolve()
+            for name in sorted(self.list_edited(texts), key=lambda name: name == self.main):
+                path = self.folder / name
                 if not os.access(path, os.W_OK):
-                    raise pull_error("read_only", file=self.folder / name)
-                mode = stat.S_IMODE(path.stat().st_mode)
-                write_atomically(path, textfile.encode_like(self._contents[name], texts[name]), mode)
-                undo.callback(write_atomically, path, self._contents[name], mode)
+                    raise pull_error("read_only", file=path)
+                rewrite_atomically(path, textfile.encode_like(self._contents[name], texts[name]))
+                undo.callback(rewrite_atomically, path, self._contents[name])
             undo.pop_all()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import tomllib
 from pathlib import Path
@@ -36,7 +37,7 @@ def migrate(text: str, capsys: pytest.CaptureFixture[str]) -> dict[str, str]:
     """Converts a description, and maps each message with a position, but the general one, to its line."""
     MAIN.write_bytes(text.encode())
     assert run(["migrate"]) == 0
-    output = " ".join(capsys.readouterr().out.split()).partition(" Next, run ")[0]
+    output = " " + " ".join(capsys.readouterr().out.split()).partition(" Converted ")[0]
     _, *parts = re.split(r" (\w+\.toml):(\d+): ", output)
     found = {}
     for file, number, message in zip(parts[::3], parts[1::3], parts[2::3], strict=True):
@@ -181,16 +182,102 @@ def test_a_shared_file_opens_no_port_in_another_cluster(
     assert INCLUDED.read_text("utf-8") == shared
 
 
+@pytest.mark.parametrize(
+    ("other", "include", "is_shared"),
+    [
+        ("other.toml", '"./rules/common.toml"', True),
+        ("other.toml", '"link.toml"', True),
+        ("OTHER.TOML", '"rules/common.toml"', True),
+        ("rules/other.toml", '"common.toml"', True),
+        ("../other.toml", '"site/rules/common.toml"', True),
+        ("other.toml", '"rules/common.toml" syntax error', True),
+        ("../other.toml", '"rules/common.toml"', False),
+    ],
+)
+def test_a_file_is_shared_however_another_cluster_names_it(
+    other: str, include: str, is_shared: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    Path("site/rules").mkdir(parents=True)
+    monkeypatch.chdir("site")
+    shared = Path("rules/common.toml")
+    shared.write_text(FIREWALL + ALLOW + DROP, "utf-8")
+    if "link" in include:
+        Path("link.toml").symlink_to(shared)
+    Path(other).write_text(f"include = [{include}]\n{set_format(HEAD, 3)}", "utf-8")
+    MAIN.write_text(f'include = ["rules/common.toml"]\n{HEAD}', "utf-8")
+    assert run(["migrate"]) == 0
+    assert (ACCEPT in read_rules(shared)) != is_shared
+
+
+@pytest.mark.parametrize(
+    "job",
+    [
+        JOB + "# one\n  guests = []  # two\n# three\n",
+        JOB + "guests = [ # one\n  # two\n  # 100,\n] # two\n",
+        'backup = [ # one\n  { id = "daily", storage = "local", keep_last = 3, time = "02:00", guests = [ # two\n] }, # three\n]\n',
+    ],
+)
+def test_the_comments_of_an_empty_guest_list_stay(job: str) -> None:
+    MAIN.write_text(INCLUDE + HEAD, "utf-8")
+    INCLUDED.write_text(job, "utf-8")
+    assert run(["migrate"]) == 0
+    converted = INCLUDED.read_text("utf-8")
+    assert "guests" not in converted
+    assert sorted(re.findall("#.*", converted)) == sorted(re.findall("#.*", job))
+
+
+@pytest.mark.skipif(os.name == "nt", reason="Windows has no Unix owners")
+def test_a_file_keeps_its_owner_and_mode() -> None:
+    MAIN.write_text(HEAD, "utf-8")
+    MAIN.chmod(0o640)
+    if os.geteuid() == 0:
+        os.chown(MAIN, 1234, 5678)
+    os.utime(MAIN, (0, 0))
+    before = MAIN.stat()
+    assert run(["migrate"]) == 0
+    after = MAIN.stat()
+    assert (after.st_uid, after.st_gid, after.st_mode) == (before.st_uid, before.st_gid, before.st_mode)
+    assert after.st_mtime > 0
+
+
+def test_a_run_that_is_killed_at_any_replacement_can_be_finished(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def read_files() -> dict[Path, str]:
+        return {path: path.read_text("utf-8") for path in (MAIN, INCLUDED)}
+
+    MAIN.write_text(INCLUDE + HEAD, "utf-8")
+    INCLUDED.write_text(FIREWALL + ALLOW + DROP, "utf-8")
+    states, shown, replace = [], [], os.replace
+
+    def record_state(source: str, target: Path) -> None:
+        replace(source, target)
+        states.append(read_files())
+        shown.append(capsys.readouterr().out)
+
+    with monkeypatch.context() as patch:
+        patch.setattr("pvegen.bundle.file.os.replace", record_state)
+        assert run(["migrate"]) == 0
+    converted = read_files()
+    assert len(states) >= 2 and migration_message("deletions") in "".join(shown)
+    for state in states:
+        for path, text in state.items():
+            path.write_text(text, "utf-8")
+        assert run(["migrate"]) == 0
+        assert read_files() == converted
+
+
 def test_an_invalid_description_is_left_unchanged(capsys: pytest.CaptureFixture[str]) -> None:
     MAIN.write_text(HEAD + "colour = 1\n", "utf-8")
     assert run(["migrate"]) == 1 and "PVE103" in capsys.readouterr().err
     assert MAIN.read_text("utf-8") == HEAD + "colour = 1\n"
 
 
-def test_no_file_changes_if_one_cannot_be_written(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("protected", [MAIN, INCLUDED])
+def test_no_file_changes_if_one_cannot_be_written(protected: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     MAIN.write_text(INCLUDE + HEAD, "utf-8")
     INCLUDED.write_text(JOB + "guests = []\n", "utf-8")
-    monkeypatch.setattr("os.access", lambda path, _mode: Path(path).name != INCLUDED.name)
-    with pytest.raises(UserError, match=INCLUDED.name):
+    monkeypatch.setattr("os.access", lambda path, _mode: Path(path).name != protected.name)
+    with pytest.raises(UserError, match=protected.name):
         run(["migrate"])
     assert MAIN.read_text("utf-8") == INCLUDE + HEAD and "guests" in INCLUDED.read_text("utf-8")
