@@ -67,7 +67,7 @@ step_access() {
     # Records the users of realms in /etc/pve/pvegen-realm-users, and does not revert the changes of a sync or a login.
 {% endif %}
 {% for user in users %}
-    {{ ("want_realm_user" if user.is_external or user.has_realm_group else "want_thing") | sh }} {{ "user/" ~ user.name }} {{ "pveum useradd " ~ user.name }} {{ "pveum usermod " ~ user.name }}{{ " " | sh if user.has }}{{ user.has }}
+    {{ ("want_realm_user" if user.is_external or user.has_realm_group else "want_thing") | sh }} {{ "user/" ~ user.name }} {{ ("pveum usermod " if user.name == "root@pam" else "pveum useradd ") ~ user.name }} {{ "pveum usermod " ~ user.name }}{{ " " | sh if user.has }}{{ user.has }}
 {% endfor %}
 {% for user in users if user.secret %}
     want_secret {{ "user/" ~ user.name }}{{ " optional" | sh if user.secret == "optional" }}

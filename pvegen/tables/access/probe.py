@@ -123,8 +123,11 @@ def import_user_config(
     """
     tables, groups_by_user = _parse_user_config(lines)
     for user in tables["user"]:
-        # root@pam has all permissions anyway.
-        if user["name"] in groups_by_user and user["name"] != "root@pam":
+        if user["name"] == "root@pam":
+            # A description cannot have these keys, or groups, for root@pam.
+            user.pop("enable", None)
+            user.pop("expire", None)
+        elif user["name"] in groups_by_user:
             user["groups"] = groups_by_user[user["name"]]
     tables["user"] = [user for user in tables["user"] if user != {"name": "root@pam"}]
 

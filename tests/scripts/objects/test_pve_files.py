@@ -48,6 +48,21 @@ def test_an_acl_entry_whose_role_cannot_be_described_is_kept(make: Make) -> None
     assert "acldel" not in check_imported_description(box, "access").stdout
 
 
+def test_root_exists_without_user_cfg_and_may_be_disabled_manually(make: Make) -> None:
+    box = make_applied_node(make, ONE)
+    box.run("rm -f /etc/pve/user.cfg").check()
+    root = '[[user]]\nname = "root@pam"\n'
+    install_script(box, f"{ONE}{root}enable = true\n")
+    assert support.run(box, "check", "--only", "access").expect(0).changes == 0
+    install_script(box, f'{ONE}{root}email = "ops@example.org"\n')
+    support.apply(box, "--only", "access").expect(0)
+    assert "user:root@pam:1:0:::ops@example.org:" in box.read("/etc/pve/user.cfg")
+
+    box.run("pveum usermod root@pam --enable 0 --expire 2000000000").check()
+    support.run(box, "verify", "--only", "access").expect(0)
+    assert check_imported_description(box, "access").expect(0).changes == 0
+
+
 def test_an_imported_realm_in_the_pve_6_and_7_format_needs_no_change(make: Make) -> None:
     box = make_applied_node(make, ONE)
     box.put("/etc/pve/domains.cfg", "ad: corp\n\tdomain corp.example.org\n\tserver1 10.0.0.5\n\tsecure 1\n\n")
