@@ -20,6 +20,9 @@ EXIT_CHANGES = 4
 EXIT_INTERRUPTED = 130
 EXIT_BROKEN_PIPE = 141
 
+# Loading the message catalogue would need more memory.
+OUT_OF_MEMORY = "out of memory. Close other programs or raise the memory limit, and run the command again."
+
 
 class UserError(Exception):
     """A failure that the user can fix. Its message states the problem and the fix, and the exit status is 1."""
@@ -60,6 +63,9 @@ def run_with_error_handling(call: Callable[[Sequence[str]], int], arguments: Seq
     except KeyboardInterrupt:
         print_error("interrupted")
         return EXIT_INTERRUPTED
+    except MemoryError:
+        print_error(OUT_OF_MEMORY)
+        return EXIT_FAILURE
     except BrokenPipeError:
         return _discard_pending_output(EXIT_BROKEN_PIPE)
     except OSError as error:

@@ -199,9 +199,12 @@ def _replace_differing_dns_with_notes(data: dict[str, Any], notes: Notes) -> Non
 
 def _sort_by_node_id(all_facts: Sequence[Facts], configuration: CorosyncConfig) -> list[Facts]:
     """Sort the nodes' collected data by corosync node ID, so that the presumed creator of the cluster comes first."""
-    names = {corosync.parse_corosync_conf(facts.lines["corosync"]).name for facts in all_facts}
-    if len(names) > 1 or (names == {""} and len(all_facts) > 1):
-        raise UserError(import_message("several", clusters=", ".join(sorted(name or "-" for name in names))))
+    clusters = {facts.node: corosync.parse_corosync_conf(facts.lines["corosync"]).name for facts in all_facts}
+    standalone = sorted(node for node, cluster in clusters.items() if not cluster)
+    if standalone and len(all_facts) > 1:
+        raise UserError(import_message("standalone", nodes=", ".join(standalone)))
+    if len(set(clusters.values())) > 1:
+        raise UserError(import_message("several", clusters=", ".join(sorted(set(clusters.values())))))
     by_name = {facts.node: facts for facts in all_facts}
     wanted = [member.name for member in configuration.members] or list(by_name)
     if missing := [name for name in wanted if name not in by_name]:

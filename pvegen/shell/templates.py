@@ -59,7 +59,7 @@ class Templates:
         environment = self._config_environment if name.endswith(".conf") else self._environment
         try:
             return environment.get_template(name).render(values)
-        except SnippetError:
+        except (SnippetError, MemoryError):
             raise
         except Exception as error:  # a template can raise any exception
             snippet, line = self._locate_snippet_error(error, name)

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects f68362a1d9ffd5f38be55479ea88c33d0e849339c32bff97be48e3fdace3fa65
+# CHAPTER objects 9b5ab402635581aea9a6f01f2570babeedda23bfe2f0af69f997aae5cc52d605
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -690,7 +690,7 @@ set_object_file() {
 
 # list_default_values OBJECT: prints "default KEY VALUE" for each option that a built-in object has while it is missing
 # from its file. Proxmox VE writes them there with the next change of any object in that file. They follow parse_config
-# in PVE::Storage::Plugin and PVE::Auth::Plugin, and DEFAULT_CONFIG of the crate proxmox-notify.
+# in PVE::Storage::Plugin and PVE::Auth::Plugin, userconfig_force_defaults, and DEFAULT_CONFIG of proxmox-notify.
 list_default_values() {
     case $1 in
         storage/local)
@@ -701,6 +701,7 @@ list_default_values() {
             esac
             set -- "content $1" 'path /var/lib/vz' 'prune-backups keep-all=1' 'maxfiles 0'
             ;;
+        user/root@pam) set -- 'enable 1' ;;
         realm/pam) set -- 'comment Linux PAM standard authentication' ;;
         realm/pve) set -- 'comment Proxmox VE authentication server' ;;
         notifications.cfg/mail-to-root) set -- "comment Send mails to root@pam's email address" 'mailto-user root@pam' ;;

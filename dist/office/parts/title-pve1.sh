@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ed8876f2b41dc1f4b423854ca98f8fa42ed3f811953bf3fb6b7e99165af3a38d'
+digest='28b438a00fd4c11993e97f0afec45aa81e7afb77edf1544fe247924668c4d1a5'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

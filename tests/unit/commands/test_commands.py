@@ -270,6 +270,14 @@ def test_unexpected_exception_prints_a_bug_report(capsys: pytest.CaptureFixture[
     assert "written" not in stderr
 
 
+def test_running_out_of_memory_is_no_bug(capsys: pytest.CaptureFixture[str]) -> None:
+    def exhaust(_: object) -> int:
+        raise MemoryError
+
+    assert errors.run_with_error_handling(exhaust, []) == 1
+    assert capsys.readouterr().err == f"pvegen: {errors.OUT_OF_MEMORY}\n"
+
+
 def test_user_error_prints_a_single_message(capsys: pytest.CaptureFixture[str]) -> None:
     def refuse(_: object) -> int:
         raise errors.UserError("dist/x stands in the way")

@@ -253,6 +253,8 @@ def test_import_refuses_files_that_do_not_form_one_cluster(tmp_path: Path, capsy
         "two": build_node_facts(2, *build_corosync_lines("pve1", "pve2")).replace("name: pve2\n", "name: pve1\n", 1),
         "other": build_node_facts(3, *build_corosync_lines("pve3", name="else")),
         "again": extend_facts(*build_corosync_lines("pve1", "pve2")),
+        "single": build_node_facts(4),
+        "second-single": build_node_facts(5),
         "broken": "x",
         "user": FACTS.replace("user 0", "user 1000"),
     }.items():
@@ -266,6 +268,8 @@ def test_import_refuses_files_that_do_not_form_one_cluster(tmp_path: Path, capsy
 
     assert "cluster mypve are missing: pve2" in get_refusal("one")
     assert "several clusters: else, mypve" in get_refusal("one", "other")
+    assert "no cluster: pve4, pve5." in get_refusal("single", "second-single")
+    assert "no cluster: pve4." in get_refusal("other", "single")
     assert "both contain the facts of pve1" in get_refusal("one", "again")
     assert "contains no node facts" in get_refusal("broken", "nowhere") and "nowhere: No such file" in get_refusal(
         "broken", "nowhere"
