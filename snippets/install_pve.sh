@@ -79,6 +79,8 @@ print_signing_key() {
 
 {% include 'secrets/failed-queries.fragment.sh' %}
 
+{% include 'secrets/apt-output.fragment.sh' %}
+
 {% include 'install/main.sh' %}
 
 main "$@"

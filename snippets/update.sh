@@ -137,6 +137,8 @@ node_script=$own_script
 
 {% include 'secrets/failed-queries.fragment.sh' %}
 
+{% include 'secrets/apt-output.fragment.sh' %}
+
 {% include 'update/main.sh' %}
 
 main "$@"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9991b92523c968a1527edb7eeabefbc316347dd14eb70715f8e5bce1b9d5118a'
+digest='88ea71470fbeae5adc432408ba1754c00294f1f1bf1e69a863a74040bd27574d'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -7840,7 +7840,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 11417d0a10cfc469f3b2161327651592ca4b4f86d88f295fd49038a03c52a0bc
+# RUNTIME 0.16.0 etcnet 86f3fe282d995590abcf7e8a96768bdd75484264100ddd3e1da13c804ac76bc8
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -24421,6 +24421,8 @@ awk_secrets='
 # Hides secrets in free text, such as messages, commands and their output. Free text has no list of harmless forms, so a
 # secret is recognized by the name before it. A name hides one value, and never a part of another argument or line.
 #
+# IsFromApt: all of the text is about APT repositories. Otherwise APT'\''s messages are recognized by their prefix.
+#
 # The shell function may_need_filter must accept every text that these functions change.
 
 BEGIN {
@@ -24434,10 +24436,53 @@ function hide_in_text(text,    at) {
     if (IsInPrivateKey && text ~ /^[-+ #]*[A-Za-z0-9+\/=]+$/ && match(text, /^( *#)?[-+ ] */))
         return substr(text, 1, RLENGTH) "(hidden)"
     IsInPrivateKey = text ~ /^[-+ #]*-----BEGIN [A-Z ]*PRIVATE KEY-----$/
+    if (IsFromApt || text ~ /(^|[ \t=])([EWN]:|Err|(Get|Hit|Ign|Err):[0-9]+|Failed to fetch) /)
+        text = hide_repository_paths(text)
+    text = hide_ceph_keys(text)
     if (text ~ /^    # id: /) return hide_in_failure_id(text)
     # A TAP directive is not a part of the description before it.
     at = text ~ /^ *(not )?ok / ? index(text, " # ") : 0
     return at ? hide_in_words(substr(text, 1, at)) hide_in_words(substr(text, at + 1)) : hide_in_words(text)
+}
+
+# Ceph quotes a key that it cannot parse. In base64, a key starts with its type, 1 or 2 (CryptoKey::encode).
+function hide_ceph_keys(text,    done, word) {
+    done = ""
+    while (match(" " text, /[^A-Za-z0-9]A[Qg][A-D][A-Za-z0-9+\/]+=*/)) {
+        word = substr(text, RSTART, RLENGTH - 1)
+        done = done substr(text, 1, RSTART - 1) (length(word) < 30 ? word : "(hidden)")
+        text = substr(text, RSTART + length(word))
+    }
+    return done text
+}
+
+# Some APT repositories have an access token in their path, before "dists" or "pool". APT also names its lists by it.
+function hide_repository_paths(text,    done, url, file) {
+    gsub(/_[^ \t\/]*_dists_/, "_(hidden)_dists_", text)
+    done = ""
+    while (match(text, /(https?|ftp|rsync|ssh):\/\/[^ \t]*[^ \t"'\''.,:;]/)) {
+        done = done substr(text, 1, RSTART - 1)
+        url = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        file = match(url, /\/(dists|pool)\/[^@]*$/) ? substr(url, RSTART) : ""
+        done = done hide_in_url(substr(url, 1, length(url) - length(file))) file
+    }
+    return done text
+}
+
+function hide_in_url(url,    parts, count, i) {
+    sub(/:\/\/.*@/, "://(hidden)@", url)
+    count = split(url, parts, "/")
+    url = parts[1] "//" (parts[3] ~ /[?#]/ ? "(hidden)" : parts[3])
+    for (i = 4; i <= count; i++)
+        url = url "/" (parts[i] == "" || is_harmless_url_directory(parts[3], parts[i]) ? parts[i] : "(hidden)")
+    return url
+}
+
+function is_harmless_url_directory(host, name) {
+    if (host ~ /(^|[.@])(proxmox[.]com|debian[.]org|altlinux[.]org)$/) return 1
+    return tolower(name) ~ /^(debian(-security)?|security|pve|pbs(-client)?|ceph-[a-z]+|mirrors?|proxmox|packages)$/ ||
+        tolower(name) ~ /^(pub|linux|distributions|alt|altlinux|[pc][0-9][0-9.f]*|branch)$/
 }
 
 # An ID is "KEY|NAME=VALUE|...". Each NAME is a placeholder of a message, and says nothing about its value.
@@ -24484,9 +24529,18 @@ function find_value_after_colon(text,    size, name, value) {
 
 # Returns one shell word. A quote counts only at its start, or at the start of an assigned value.
 function get_first_word(text) {
+    if (is_login_with_spaces(text)) return substr(text, 1, RLENGTH)
     if (!match(text, /^([^ \t'\'']*=)?'\''[^'\'']*('\''\\'\'''\''[^'\'']*)*'\''[^ \t]*/) &&
         !match(text, /^[^ \t"'\'']*="[^"]*"[^ \t]*/)) match(text, /^[^ \t]+/)
     return substr(text, 1, RLENGTH)
+}
+
+# Returns whether the text starts with a URL whose password has spaces, and sets RLENGTH to the length of that URL.
+# A port, an option or a closing quote shows that the "@" belongs to a later argument.
+function is_login_with_spaces(text,    login) {
+    if (!match(text, /^[^ \t]*:\/\/[^ \t\/:@[]*:[^@]*@[^ \t]*/)) return 0
+    login = substr(text, 1, RLENGTH)
+    return login !~ /^[^ \t]*:\/\/[^:]*:[0-9]+[^A-Za-z0-9]|[ \t]-|["'\''][ \t]|[ \t]["'\'']/
 }
 
 function is_secret_argument(option, word) {
@@ -24497,6 +24551,7 @@ function is_secret_argument(option, word) {
 }
 
 function hide_in_word(word,    at) {
+    if (word ~ /^'\''[a-z0-9]+:\/\/[^\/]*:[^\/]*@/) sub(/:\/\/[^\/]*@/, "://(hidden)@", word)    # one URL, with spaces
     if (word ~ /^'\''.*'\''/) {
         at = match(word, /'\''[^'\'']*$/)
         return "'\''" hide_in_words(substr(word, 2, at - 2)) "'\''" hide_in_word(substr(word, at + 1))
@@ -24567,12 +24622,6 @@ function is_harmless_command(text) {
         text ~ /^echo +[0-9]+ *>/
 }
 
-# Some APT repositories have an access token in their path.
-function is_harmless_url_directory(name) {
-    return tolower(name) ~ /^(debian(-security)?|security|pve|pbs(-client)?|ceph-[a-z]+|mirrors?|proxmox|packages)$/ ||
-        tolower(name) ~ /^(pub|linux|distributions|alt|altlinux|[pc][0-9][0-9.f]*|branch)$/
-}
-
 # --- secrets/lines.awk
 # Hides whatever is not known to be harmless (keywords.awk) in a line of a node'\''s file. No line affects another one.
 #
@@ -24637,15 +24686,6 @@ function hide_in_values(text,    done, word, plain) {
         done = done word
     }
     return done text
-}
-
-function hide_in_url(url,    parts, count, i) {
-    sub(/:\/\/.*@/, "://(hidden)@", url)
-    count = split(url, parts, "/")
-    url = parts[1] "//" (parts[3] ~ /[?#]/ ? "(hidden)" : parts[3])
-    for (i = 4; i <= count; i++)
-        url = url "/" (parts[i] == "" || is_harmless_url_directory(parts[i]) ? parts[i] : "(hidden)")
-    return url
 }
 
 function hide_rest(text,    done) {
@@ -24851,7 +24891,8 @@ print_described_copy() {
 may_need_filter() {
     case $1 in *[[:cntrl:]]*) is_short_plain_text "$1" || return 0 ;; esac
     case $1 in
-        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;; # credentials
+        *://* | *_dists_* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;; # credentials
+        *A[Qg][ABCD]???????????????????????????*) return 0 ;; # a Ceph key
         *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;; # an assignment, or an option with a value
         *:[[:blank:]]*) set -- "${1%:[[:blank:]]*}" ;; # NAME: VALUE
         *) return 1 ;;

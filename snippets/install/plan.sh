@@ -69,7 +69,7 @@ print_plan() {
         print_package_list Install install
         print_package_list Upgrade upgrade
         print_package_list Remove remove
-    } | hide_credentials | fold -s -w 76
+    } | filter_messages | fold -s -w 76
     list_staged_files "$work_dir/state" | while read -r path; do print_file_change "$path"; done | hide_credentials
     say ''
     print_plan_notes | fold -s -w 76

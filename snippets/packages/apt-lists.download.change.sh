@@ -51,5 +51,5 @@ print_idle_errors() {
     query_apt --print-uris update
     printf '%s\n' "$apt_output" | list_missing_release_files "$apt_dir/lists" | while read -r idle_uri; do
         printf 'E: Failed to fetch %s  %s\n' "$idle_uri" {{ m("packages.idle", seconds=v("$1")) }}
-    done | hide_credentials
+    done
 }

@@ -39,7 +39,8 @@ print_described_copy() {
 may_need_filter() {
     case $1 in *[[:cntrl:]]*) is_short_plain_text "$1" || return 0 ;; esac
     case $1 in
-        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;; # credentials
+        *://* | *_dists_* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;; # credentials
+        *A[Qg][ABCD]???????????????????????????*) return 0 ;; # a Ceph key
         *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;; # an assignment, or an option with a value
         *:[[:blank:]]*) set -- "${1%:[[:blank:]]*}" ;; # NAME: VALUE
         *) return 1 ;;

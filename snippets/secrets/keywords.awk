@@ -44,9 +44,3 @@ function is_harmless_command(text) {
         text ~ /^((ip6?|eb|arp)tables|bridge|brctl|ethtool|tc|sysctl|route|ifconfig|ifup|ifdown|sleep|true) / ||
         text ~ /^echo +[0-9]+ *>/
 }
-
-# Some APT repositories have an access token in their path.
-function is_harmless_url_directory(name) {
-    return tolower(name) ~ /^(debian(-security)?|security|pve|pbs(-client)?|ceph-[a-z]+|mirrors?|proxmox|packages)$/ ||
-        tolower(name) ~ /^(pub|linux|distributions|alt|altlinux|[pc][0-9][0-9.f]*|branch)$/
-}

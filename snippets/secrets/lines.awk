@@ -63,15 +63,6 @@ function hide_in_values(text,    done, word, plain) {
     return done text
 }
 
-function hide_in_url(url,    parts, count, i) {
-    sub(/:\/\/.*@/, "://(hidden)@", url)
-    count = split(url, parts, "/")
-    url = parts[1] "//" (parts[3] ~ /[?#]/ ? "(hidden)" : parts[3])
-    for (i = 4; i <= count; i++)
-        url = url "/" (parts[i] == "" || is_harmless_url_directory(parts[i]) ? parts[i] : "(hidden)")
-    return url
-}
-
 function hide_rest(text,    done) {
     if (text == "") return ""
     done = "(hidden)"

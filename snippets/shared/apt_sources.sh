@@ -180,8 +180,3 @@ classify_apt_sources() {
 list_apt_entries() {
     read_apt_sources "$@" | path=$1 awk '{ print ENVIRON["path"] "\t" $0 }'
 }
-
-# hide_credentials: copies APT's output or a command, without the user and password of any URL. It does not buffer.
-hide_credentials() {
-    sed -u 's|://[^ ]*@|://(hidden)@|g'
-}

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9991b92523c968a1527edb7eeabefbc316347dd14eb70715f8e5bce1b9d5118a'
+digest='88ea71470fbeae5adc432408ba1754c00294f1f1bf1e69a863a74040bd27574d'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='28b438a00fd4c11993e97f0afec45aa81e7afb77edf1544fe247924668c4d1a5'
+digest='afd919583612647816dbf1c9b97ec66de164afd34a6afc3d651b3f982a13c30f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9dfc4f1b39272414eda619735a9cc55a3b4acf996e5286fb5e6bcdf63884833a'
+digest='2255bfe85d7855948da496c5baa0b19074c640b1e4edceb09f91bd1e7ab3a470'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

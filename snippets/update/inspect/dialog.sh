@@ -111,7 +111,7 @@ read_uptime() {
 # follow_log: shows the output of the installation until it ends.
 follow_log() {
     print_marker begin
-    follow_unit "$unit" "$log" | hide_credentials
+    follow_unit "$unit" "$log" | hide_live_credentials
     print_marker end
 }
 

@@ -132,6 +132,43 @@ def test_free_text_is_hidden_without_misleading(text: str, shown: str) -> None:
     assert run(pipe(text, "hide_secrets text")) == f"{shown}\n"
 
 
+CEPH_KEYS = ["AQBm7Xtn3kQ2LRAAc9Yw0pZr5uHd8sVe1fTgNw==", "AgAA8VNlAAAAACAA" + "Zq7+a/k" * 6 + "A="]
+# Each message has a place for its secret.
+PROGRAM_MESSAGES = [
+    *(("auth: [client.admin] type=key val={}: Malformed input", key) for key in CEPH_KEYS),
+    *(("{}", key) for key in CEPH_KEYS),
+    *(
+        (form, login)
+        for form in ("curl: (5) Unsupported proxy syntax in 'http://{}@proxy:3128/'", "proxy URL http://{}@proxy: Bad")
+        for login in ("me:a b", "me:a b c", "me:it's a b", "me: a", "me:a/b c")
+    ),
+    ("Unsupported proxy syntax in 'http://{}@proxy:3128/'", "first last:1234 -a"),
+    ("E: Failed to fetch https://host/{}/debian/dists/trixie/InRelease  404  Not Found", SECRET),
+    ("    #   Failed to fetch https://host/{}/pool/main/a/agent_2_all.deb", SECRET),
+    ("Err:1 http://host:8080/{} trixie InRelease", SECRET),
+    ("E: The repository 'https://host/debian/{} trixie Release' is not signed.", SECRET),
+    ("E: Unable to parse package file /var/lib/apt/lists/host_{}_dists_trixie_InRelease (1)", SECRET),
+]
+HARMLESS_MESSAGES = [
+    "tool --url http://host:8006 --mailto ops@example.org",
+    "tool http://host:8006/api ops@example.org",
+    "tool 'http://a:b' ops@example.org",
+    "see http://[fd00::1]:8006 or ask ops@example.org",
+    "curl https://downloads.example.org/agent/1.4",
+    "E: Failed to fetch file:///media/usb/updates/dists/trixie/InRelease",
+    "W: See https://pve.proxmox.com/wiki/Package_Repositories.",
+    "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAABAQC7vbqajDw4o6gJy8UtmIbkcpnkO3Kwc4qsEnSZp AgA=",
+]
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_a_programs_message_loses_only_its_secret(awk: str) -> None:
+    text = "\n".join([*(form.format(secret) for form, secret in PROGRAM_MESSAGES), *HARMLESS_MESSAGES])
+    shown = [*(form.format("(hidden)") for form, _ in PROGRAM_MESSAGES), *HARMLESS_MESSAGES]
+    for command in ("hide_secrets text", "hide_secrets text | hide_secrets text"):
+        assert run(pipe(text, command), awk).splitlines() == shown
+
+
 @pytest.mark.parametrize("awk", AWKS)
 def test_a_name_with_a_colon_hides_a_value_but_no_sentence(awk: str) -> None:
     settings = [
@@ -215,6 +252,7 @@ def test_ordinary_output_starts_no_process() -> None:
 def test_text_that_skips_the_filter_would_not_be_changed_by_it() -> None:
     names = "passwd PASSWORD passphrase pwd psk secret token bearer community headers apikey key pass pin1".split()  # noqa: SIM905
     texts = [form.format(name) for name in names for form in ("{}=x", "a --{} x", "-{} x", "{}: x", "{}:\t'x: y'")]
+    texts += [form.format(secret) for form, secret in PROGRAM_MESSAGES]
     texts += ["--user=a:b", "--user a:b", *generate_texts(1, 2000, [piece for piece in PIECES if piece != "\n"])]
     script = "".join(f"may_need_filter {shlex.quote(text)} || printf '%s\\n' {shlex.quote(text)}\n" for text in texts)
     skipped = run(script)
