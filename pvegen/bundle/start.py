@@ -33,6 +33,8 @@ def render_start_here(manifest: Manifest) -> str:
     """Returns the text of START-HERE.txt. Commands break only before an option, so long names may exceed the width."""
     alone = len(manifest.order) == 1
     lines = _format_opening(_format("start_title", cluster=manifest.cluster), _format("start_first_day"))
+    if packages := _list_described_packages(manifest):
+        lines += [*_wrap_paragraph(_format("start_packages", names=", ".join(packages))), ""]
     lines += [_format("start_whole"), ""]
     lines += _format_step("start_whole_do", MOUNT, *list_unpack_commands(manifest.cluster))
     lines += _format_step("start_checksum") + _format_step("start_image")
@@ -66,6 +68,13 @@ def render_start_here(manifest: Manifest) -> str:
     if pages := [name for name in sorted(manifest.runbook) if not name.endswith(".sh")]:
         lines += [*_wrap_paragraph(_format("start_runbook", files=", ".join(pages))), ""]
     return "\n".join(lines)
+
+
+def _list_described_packages(manifest: Manifest) -> list[str]:
+    """Returns the packages that the description installs on any node."""
+    description = manifest.stated or {}
+    tables = [description, *description.get("node", ())]
+    return sorted({name for table in tables for name in table.get("packages", {}).get("install", ())})
 
 
 def _format_step(message: str, *commands: str, **values: str) -> list[str]:

@@ -13,6 +13,7 @@ These values of a node's script decide its tasks:
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from typing import Any
 
 from pvegen import __version__
@@ -90,6 +91,8 @@ def build_runbook_values(
         "tiles": draw_cluster_diagram(nodes, networks),
         "keys": _list_ssh_key_setup_tasks(view, order, by_node),
         "needs": _list_prerequisites(view, target),
+        "described_packages": list_packages_to_install(scripts),
+        "has_medium": can_use_medium(view, target),
         "checksums": [(name, _split_checksum_into_groups(digest)) for name, digest in digests.items()],
         "ports": list_required_ports(view, target, renderer),
         "cluster_objects": cluster_objects.list_cluster_objects(view),
@@ -220,6 +223,17 @@ def _list_prerequisites(view: View, target: Target) -> dict[str, Any]:
         "by_dns": view.description.cluster.names == "dns",
         "packages": list(target.release["packages"]),
     }
+
+
+def can_use_medium(view: View, target: Target) -> bool:
+    """Return whether `pvegen medium` can supply the packages of these nodes."""
+    return target.release["package_manager"] == "dpkg" and has_update_script(view, target)
+
+
+def list_packages_to_install(scripts: Iterable[Script]) -> list[str]:
+    """Return the described packages that any of these scripts installs."""
+    steps = [step for script in scripts for step in script.steps if step.name == "install"]
+    return sorted({name for step in steps for name in step.values.get("install", ())})
 
 
 def _pick_one_task_per_kind(tasks: list[Task]) -> list[Task]:

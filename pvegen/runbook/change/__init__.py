@@ -18,13 +18,12 @@ from pvegen import __version__
 from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.compose import Script, plan_node_scripts
 from pvegen.compose.membership import joins_through_api
-from pvegen.compose.update import has_update_script
 from pvegen.describe.derivation.views import View
 from pvegen.output.manifest import hash_description
 from pvegen.runbook.bundle_commands import MEDIUM, MOUNT, format_all_nodes_command, list_unpack_commands
 from pvegen.runbook.change.parts import has_removal_step, list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
-from pvegen.runbook.content import list_node_tasks
+from pvegen.runbook.content import can_use_medium, list_node_tasks, list_packages_to_install
 from pvegen.runbook.renderer import PageRenderer
 from pvegen.tables import TABLES
 from pvegen.tables.declaration import load_declaration
@@ -105,10 +104,6 @@ def render_change_runbook(
     return files
 
 
-def _installs_packages(script: Script) -> bool:
-    return any(step.name == "install" and step.values.get("install") for step in script.steps)
-
-
 def _build_console_values(old: View, new: View, target: Target, scripts: Sequence[Script]) -> dict[str, Any]:
     """Return the template values for the commands that open and apply the bundle, and that join a node."""
     cluster = new.description.cluster.name
@@ -116,12 +111,12 @@ def _build_console_values(old: View, new: View, target: Target, scripts: Sequenc
     # The launcher is the command pvegen-bundle, which runs a signed archive of the scripts. It accepts only the signers
     # that the members already know.
     has_launcher = not set(old.description.bundle.signers).isdisjoint(new.description.bundle.signers)
-    has_medium = target.release["package_manager"] == "dpkg" and has_update_script(new, target)
+    has_medium = can_use_medium(new, target)
     return {
         "has_launcher": has_launcher,
         "unpack_commands": [MOUNT, *list_unpack_commands(cluster)],
         "all_nodes": partial(format_all_nodes_command, cluster, has_launcher=has_launcher, folder=f"/root/{cluster}/"),
         "medium": MEDIUM,
-        "installing_nodes": [script.node for script in scripts if has_medium and _installs_packages(script)],
+        "installing_nodes": [script.node for script in scripts if has_medium and list_packages_to_install([script])],
         "first_applies": {node: list_node_tasks(script, by_node)[0] for node, script in by_node.items()},
     }

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.messages import has_command_message
 
 from pvegen import build
 from pvegen.bundle import archive, file, iso
@@ -162,6 +163,15 @@ def test_the_start_page_names_only_the_scripts_that_the_build_has(tar: bytes) ->
     assert "sh all_nodes.sh apply" in text and "pvegen-bundle" not in text
     assert "--ask" in text and "sh all_nodes.sh update --all\n" in text
     assert "update --all" not in render_start_here(manifest._replace(runbook={}))
+
+
+def test_the_start_page_names_the_described_packages_before_its_first_command(tar: bytes) -> None:
+    manifest = read_manifest("small.tar", _unpack(tar).files)
+    assert manifest.stated and not has_command_message(render_start_here(manifest), "bundle", "start_packages")
+    nodes = [node | {"packages": {"install": ["nut"]}} for node in manifest.stated["node"]]
+    stated = manifest.stated | {"packages": {"install": ["corosync-qdevice"]}, "node": nodes}
+    opening = " ".join(render_start_here(manifest._replace(stated=stated)).partition("mount ")[0].split())
+    assert has_command_message(opening, "bundle", "start_packages", names="corosync-qdevice, nut")
 
 
 def test_the_start_page_mentions_both_runbooks(tar: bytes) -> None:

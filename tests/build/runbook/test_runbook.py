@@ -205,6 +205,15 @@ def test_every_command_is_in_the_usage_of_its_script(path: Path) -> None:
     assert {tuple(call.split()[2:3]) for call in explained} == {tuple(command.split()[2:3]) for command in ticked}
 
 
+@pytest.mark.not_quick
+@pytest.mark.parametrize("packages", ["", '[packages]\ninstall = ["corosync-qdevice"]\n'], ids=["none", "described"])
+def test_the_prerequisites_name_the_described_packages_and_their_medium(tmp_path: Path, packages: str) -> None:
+    text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]) + packages
+    runbook = get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path)))
+    prerequisites = extract_section(runbook, "Prerequisites")
+    assert ("`corosync-qdevice`" in prerequisites) == ("`pvegen medium`" in prerequisites) == bool(packages)
+
+
 def test_one_console_comes_first_and_otherwise_each_node_is_visited_once() -> None:
     typed = list_commands(
         extract_section(get_markdown(load_runbook(workstation.ROOT / "examples" / "trio.toml")), "Procedure")
