@@ -2490,6 +2490,7 @@ write_report() {
     fi
     printf '%s\n' 'pvegen-report 1' "cluster $cluster" "call $call" "node $here" \
         "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')" ${signed_commit:+"commit $signed_commit"} >"$results/report"
+    [ -x /usr/local/sbin/pvegen-bundle ] || echo 'launcher missing' >>"$results/report"
     bundle_folder=$(print_bundle_folder)
     for saving_folder in "$bundle_folder" /root; do
         if save_report "$saving_folder" 2>"$results/error"; then

@@ -91,7 +91,9 @@ def show_receipts(
         receipts, build, ignored=complaints, find_past_build=partial(_find_past_build, folder, build)
     )
     if reports and build:
-        summary = summary._replace(bundle_command=format_all_nodes_command(cluster, has_launcher=build.has_signers))
+        latest_report = max(reports, key=lambda report: report.ended)
+        has_launcher = build.has_signers and not latest_report.lacks_launcher
+        summary = summary._replace(bundle_command=format_all_nodes_command(cluster, has_launcher=has_launcher))
 
     if form == "json":
         print(json_report.format_summary_json(summary, build))

@@ -36,6 +36,7 @@ class ClusterReport(NamedTuple):
     - `call`: the command, such as "update".
     - `node`, `ended`: the node on which the command was started, and the end of the run by that node's clock.
     - `commit`: the git commit that the signature of the scripts' bundle names, or "".
+    - `lacks_launcher`: whether that node is known to lack the command pvegen-bundle, as before its first apply.
     """
 
     source: str
@@ -44,6 +45,7 @@ class ClusterReport(NamedTuple):
     ended: datetime
     files: dict[str, bytes]
     commit: str = ""
+    lacks_launcher: bool = False
 
     def format_heading(self) -> str:
         """Returns the line that says where and when the report was written."""
@@ -93,7 +95,8 @@ def parse_report(source: str, data: bytes) -> ClusterReport:
             raise _make_error("newer", path=source)
         ended = datetime.fromtimestamp(int(header["ended"]), UTC)
         commit = header["commit"] if _COMMIT_ID.fullmatch(header.get("commit", "")) else ""
-        return ClusterReport(source, header["call"], header["node"], ended, files, commit)
+        lacks_launcher = header.get("launcher") == "missing"
+        return ClusterReport(source, header["call"], header["node"], ended, files, commit, lacks_launcher)
     except (tarfile.TarError, KeyError, ValueError, OverflowError, OSError):
         raise _make_error("damaged", path=source) from None
 

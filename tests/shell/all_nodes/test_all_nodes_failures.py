@@ -8,6 +8,8 @@ import pytest
 from helpers.all_nodes_console import BUNDLE, LAUNCHER, REPORT, STICK, Console
 from helpers.medium_support import pack
 
+from pvegen.node_output.cluster_report import parse_report
+
 pytestmark = pytest.mark.not_quick
 
 APPLIED = ["pve1 apply", "pve2 apply"]
@@ -125,6 +127,14 @@ def test_passing_checks_do_not_hide_access_or_faults(console: Console, line: str
     console.write("/srv/pve2.verify", f"receipt_lines='{line}'")
     result = console.call("verify")
     assert result.status == status and text in result.stdout and "and healthy" not in result.stdout
+
+
+@pytest.mark.parametrize("has_launcher", [True, False])
+def test_the_report_says_whether_the_node_lacks_the_launcher(console: Console, has_launcher: bool) -> None:
+    if has_launcher:
+        console.write("/usr/local/sbin/pvegen-bundle").chmod(0o755)
+    console.call("verify")
+    assert parse_report("report", console.get_path(REPORT).read_bytes()).lacks_launcher != has_launcher
 
 
 def test_only_the_nodes_with_faults_are_said_to_have_them(console: Console) -> None:

@@ -124,12 +124,18 @@ def test_a_member_may_end_anywhere_in_a_block(size: int) -> None:
 
 
 @pytest.mark.parametrize(
-    ("has_signers", "command"), [(True, "pvegen-bundle /usb/mypve.tar"), (False, "sh all_nodes.sh apply")]
+    ("has_signers", "header_line", "command"),
+    [
+        (True, b"", "pvegen-bundle /usb/mypve.tar"),
+        (True, b"launcher missing\n", "sh all_nodes.sh apply"),
+        (False, b"", "sh all_nodes.sh apply"),
+    ],
 )
 @pytest.mark.parametrize("form", ["text", "json"])
 def test_the_advice_for_a_report_names_the_bundle_command(
-    has_signers: bool, command: str, form: str, monkeypatch: pytest.MonkeyPatch, capsys: Capture
+    has_signers: bool, header_line: bytes, command: str, form: str, monkeypatch: pytest.MonkeyPatch, capsys: Capture
 ) -> None:
+    Path("mypve.report").write_bytes(pack(FILES, HEADER + header_line))
     nodes = ["pve1", "pve2"]
     other_build = Build("mypve", nodes, dict.fromkeys(nodes, "b" * 64), {}, has_signers=has_signers)
     monkeypatch.setattr(built, "find_build", lambda cluster: other_build)
