@@ -48,8 +48,8 @@ step_accounts() {
         {{ row }}{% endfor %}
 
 {% if deleted_imports %}
-    # Closes these imported accounts with "usermod -e 1", and removes these imported keys, because the description no
-    # longer has them. Only apply --plan does it. Irreversible.
+    # Closes these imported accounts with "usermod -e 1", and revokes these imported keys and groups, because the
+    # description no longer has them. Only apply --plan does it. Irreversible.
     want_no_imported_accounts{% for name in deleted_imports %} \
         {{ name }}{% endfor %}
 

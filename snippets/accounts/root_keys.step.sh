@@ -9,8 +9,8 @@ step_root_keys() {
         {{ key.options | string }}{% endif +%}
 {% endfor %}
     # Removes the keys that an earlier script added and that are not listed here. Only the node can find root's other
-    # key files, from which they are removed too.
-    undo_root_keys{% for key in ssh_keys %} \
+    # key files, from which they are removed too. /etc/pve/pvegen-described records the listed ones.
+    undo_other_root_keys{% for key in ssh_keys %} \
         {{ key.fingerprint }}{% endfor %}
 
 {% if is_exclusive %}
@@ -18,13 +18,15 @@ step_root_keys() {
     # node can find them, and only apply --plan does it. Irreversible.
     want_exclusive_root_keys {{ kept | join(" ") | string }}{% for pattern in exceptions %} {{ pattern | string }}{% endfor %}
 
-{% elif deleted_imports %}
-    # Removes these imported keys, which the description no longer has, from root's key files, unless a pattern excepts
-    # them. Only apply --plan does it. Irreversible.
-    want_no_imported_root_keys {{ deleted_imports | join(" ") | string }}{% for pattern in exceptions %} {{ pattern | string }}{% endfor %}
-
+    # Reports the open sessions of removed keys.
+    want_no_revoked_root_keys "$(list_excepted_root_keys '*')" ''
+{% else %}
+    # Removes the formerly described keys that have returned{{ ", and these imported ones" | sh if deleted_imports }}. Only apply --plan does it. Irreversible.
+    want_no_revoked_root_keys {% if exceptions %}"$(list_excepted_root_keys{% for pattern in exceptions %} {{ pattern | string }}{% endfor %})"{% else %}''{% endif %} {{ deleted_imports | join(" ") | string }}
 {% endif %}
+{% if ssh_keys or is_exclusive or deleted_imports %}
     expect_shared_root_keys{% for key in ssh_keys %} \
         {{ key.fingerprint }}{% endfor %}
 
+{% endif %}
 }

@@ -32,3 +32,15 @@ write_key_file_of() {
             cat >.pvegen && sync .pvegen && mv -fT .pvegen "$1"' "$3" >/dev/null
     fi
 }
+
+# record_root_keys [FINGERPRINT...]: adds these keys to the cluster's record, in the first node's apply. Its rollback
+# clears them, because it leaves the keys that it has found.
+record_root_keys() {
+    if ! is_changing || is_word join "$step_names"; then return 0; fi
+    earlier_record=$(print_described_record) || stop_for_records
+    if [ "$call" != rollback ] && [ "$#" -gt 0 ]; then
+        save_described_record "$earlier_record$line_break$(printf 'root-key %s\n' "$@")"
+    elif [ "$call" = rollback ] && has_described_record; then
+        save_described_record "$(printf '%s\n' "$earlier_record" | sed '/^root-key /d')"
+    fi
+}

@@ -6,8 +6,16 @@
 {!# An entry is an undo record on this node. The first node creates the cluster, and normally edits its shared key file.
     Every other node has the step "join" in $step_names. #!}
 
-# undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
+# undo_root_keys: revokes all of root's keys that were ever described.
 undo_root_keys() {
+    undo_other_root_keys
+    want_no_revoked_root_keys '' ''
+}
+
+# undo_other_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
+undo_other_root_keys() {
+    described_root_keys=$*
+    record_root_keys "$@"
     undo_entries undo_root_key "$@" "$(printf '%s:options ' "$@")"
 }
 
@@ -120,15 +128,15 @@ leave_key_file() {
     fi
 }
 
-# revoke_key_of OWNER FINGERPRINT [later]: ensures that none of the owner's files has the key. With "later", another
-# node removes it from the cluster's file. Fails if it stays in any.
+# revoke_key_of OWNER FINGERPRINT [now|later [by-plan]]: ensures that none of the owner's files has the key. With
+# "later", another node removes it from the cluster's file. Fails if it stays in any.
 revoke_key_of() {
     note_unseen_keys "$1"
     track_key revoked "account/$1" "$2"
     files_with_key=$(list_files_with_key "$1" "$2")
     if [ -z "$files_with_key" ]; then return 0; fi
     if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
-    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} is_key_left=''
+    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} revoked_how=${4:-} is_key_left=''
     for_each_line revoke_key_in "$files_with_key"
     [ -z "$is_key_left" ]
 }
@@ -139,10 +147,13 @@ revoke_key_in() {
     set -- "$revoked_owner" "$revoked_key"
     if [ "$revoked_file_kind" = shared ]; then
         leave_shared_key "$@" "$revoked_file"
-    elif [ "$revoked_file_kind" = cluster ] && [ "$revoked_when" = later ] && [ "$call" != verify ]; then
+    elif [ "$revoked_file_kind:$revoked_when" = cluster:later ] && { [ "$call" != verify ] || [ -n "$revoked_how" ]; }; then
         leave_to_first_node "$revoked_key"
     elif ! can_edit_key_file "$revoked_owner" "$revoked_file"; then
         leave_key_file "$(name_key "$@")" "$revoked_owner" "$revoked_file"
+    elif [ "$revoked_how" = by-plan ]; then
+        remove_by_plan "$(name_key "$@" "$revoked_file")" "$(print_key_removals "$@" "$revoked_file")" "$node" \
+            remove_keys_of "$@" "$revoked_file"
     else
         note_unrevoked "$(name_key "$@")"
         differs {{ fault("key.undescribed", name=v("$revoked_owner"), fingerprint=v("$revoked_key")) }} \

@@ -71,6 +71,14 @@ revoke_undescribed_root_key() {
     esac
 }
 
+# list_excepted_root_keys PATTERN...: prints the fingerprints of root's excepted keys, on one line.
+list_excepted_root_keys() {
+    root_key_records=$(print_all_key_files_of root | parse_authorized_keys .)
+    printf '%s\n' "$root_key_records" | while read -r listed_key _; do
+        if is_key_excepted "$listed_key" "$@"; then printf '%s ' "$listed_key"; fi
+    done
+}
+
 # is_key_excepted FINGERPRINT [PATTERN...]: returns whether a pattern matches the fingerprint, or the comment of one of
 # the key's lines.
 is_key_excepted() {
@@ -101,7 +109,7 @@ remove_undescribed_root_key() {
     else
         remove_by_plan "$(name_key root "$other_key" "$other_key_file")" \
             "$(print_key_removals root "$other_key" "$other_key_file")" "$key_remover" \
-            remove_keys_of root "$other_key" "$other_key_file"
+            remove_keys_of root "$other_key" "$other_key_file" && record_root_keys "$other_key"
     fi
 }
 
@@ -114,46 +122,4 @@ is_excepted() {
         case $excepted_name in $exception) return 0 ;; esac
     done
     return 1
-}
-
-# remove_by_plan NAME DIFF NODE FUNCTION...: handles an undescribed object, which the function removes on NODE. Returns
-# whether it has been removed.
-remove_by_plan() {
-    removed_name=$1 removed_lines=$2 removing_node=$3
-    shift 3
-    note_revocation "$removing_node"
-    if ! is_own_removal "$removed_name" "$removing_node"; then
-        report_undescribed_access "$removed_name" "$removed_lines" "$removing_node"
-        return 1
-    fi
-    irreversible differs "$removed_name" {{ m("exclusive.remove") }} "$removed_lines" remove_access "$removed_name" "$@"
-    if ! uses_plan; then note "also: "{{ m("exclusive.needs_plan", again=v("$again")) }}; fi
-    is_changing
-}
-
-# is_own_removal NAME NODE: returns whether the removal is a change of this run. check lists it; apply needs a plan.
-is_own_removal() {
-    [ "$node" = "$2" ] && { [ "$call" = check ] || has_consent "$1"; }
-}
-
-# report_undescribed_access NAME DIFF NODE: reports an object that stays until NODE applies a plan with its removal.
-report_undescribed_access() {
-    if [ "$call" = check ]; then
-        point ok "$1" {{ m("exclusive.of_other", maker=v("$3")) }}
-        others_changes=$((others_changes + 1))
-        return 0
-    fi
-    note_access "${1%% *}"
-    report_undescribed_object "$1" "$3" diff "$2"
-}
-
-# describe_remove_access NAME FUNCTION...: describes the removal, for a plan.
-describe_remove_access() {
-    printf 'removal %s\n' "$1"
-    if [ -n "${keeping_exception:-}" ]; then
-        print_effect 3 {{ m("effect.imported", pattern=v("$keeping_exception")) }}
-    else
-        print_effect 3 {{ m("effect.user") }}
-    fi
-    print_change_difference
 }

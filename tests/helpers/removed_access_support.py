@@ -103,7 +103,7 @@ class TextNode:
             phase=want
             step access ''; made_by pve1; described='{described}'; mv {self.pve}/user.cfg.next {self.pve}/user.cfg
             step accounts ''; {sudo}; undo_entries true {kept}
-            step root-keys ''; made_by pve1; undo_root_keys {kept}
+            step root-keys ''; made_by pve1; undo_other_root_keys {kept}
             step bundle ''; undo_entries true {kept}
             subtest_end
             mv "$state_dir/present.next" "$state_dir/present"

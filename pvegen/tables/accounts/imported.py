@@ -1,10 +1,10 @@
-"""Names the accounts and SSH keys of an import, and finds those that have been deleted from the description since.
+"""Names the accounts, groups and SSH keys of an import, and finds those that the description has lost since.
 
 `imported` in [exclusive] has these names, because a node has no record of them before its first apply:
 
-    root-key/FINGERPRINT     account/NAME     account/NAME/key/FINGERPRINT
+    root-key/FINGERPRINT     account/NAME     account/NAME/key/FINGERPRINT     account/NAME/group/GROUP
 
-The name of an account or of its key ends with "@NODE" unless all nodes have it.
+The name of an account, or of its key or group, ends with "@NODE" unless all nodes have it.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _ACCOUNT, _ROOT_KEY = "account/", "root-key/"
 
 
 def list_login_names(description: Description) -> list[str]:
-    """Return the names of the described root keys, accounts and their keys."""
+    """Return the names of the described root keys, accounts, and their keys and groups."""
     names = _list_root_keys(description)
     nodes_by_name: dict[str, list[str]] = {}
     for node in description.node:
@@ -41,9 +41,9 @@ def list_deleted_root_keys(description: Description) -> list[str]:
 
 
 def list_deleted_accounts(description: Description, node: str) -> list[str]:
-    """Return "NAME" for each imported account that a node no longer has, and "NAME/key/FINGERPRINT" for such a key.
+    """Return the names of a node's deleted accounts, keys and groups, without "account/" and "@NODE".
 
-    The keys of a deleted account go with it, and those of an excepted one stay.
+    The keys and groups of a deleted account go with it, and those of an excepted one stay.
     """
     described = set(_list_account_names(description, node))
     deleted = set()
@@ -51,7 +51,7 @@ def list_deleted_accounts(description: Description, node: str) -> list[str]:
         name, _, only_node = imported.partition("@")
         if not name.startswith(_ACCOUNT) or only_node not in ("", node) or name in described:
             continue
-        account = name.partition("/key/")[0]
+        account = _ACCOUNT + name.split("/")[1]
         goes_with_account = name != account and account not in described
         if not goes_with_account and not matches_any_pattern(account, description.exclusive.exceptions):
             deleted.add(name.removeprefix(_ACCOUNT))
@@ -66,3 +66,4 @@ def _list_account_names(description: Description, node: str) -> Iterator[str]:
     for account in list_node_accounts(description, node):
         yield _ACCOUNT + account.name
         yield from (f"{_ACCOUNT}{account.name}/key/{compute_fingerprint(key)}" for key in account.keys)
+        yield from (f"{_ACCOUNT}{account.name}/group/{group}" for group in account.groups)

@@ -32,13 +32,14 @@ def plan_login_steps(view: View, target: Target, node: NodeView) -> list[Step]:
         # A free GID is chosen only after the described ones are taken.
         planned = [[group.name, str(group.gid or "")] for group in sorted(groups, key=lambda group: not group.gid)]
         steps.append(Step(name="linux-groups", snippet="linux_groups", values={"groups": planned}))
-    deleted_accounts = _list_deleted_imports(description, node.name)
+    values = _plan_accounts(description, target, accounts)
+    deleted_accounts = [name for name in _list_deleted_imports(description, node.name) if name not in values["kept"]]
     if accounts or deleted_accounts or "account" in description.exclusive.tables:
-        values = _plan_accounts(description, target, accounts) | {"deleted_imports": deleted_accounts}
-        steps.append(Step(name="accounts", snippet="accounts", values=values))
-    has_deleted_keys = bool(list_deleted_root_keys(description))
-    if description.ssh.root_keys or has_deleted_keys or "ssh.root_keys" in description.exclusive.tables:
-        steps.append(Step(name="root-keys", snippet="root_keys", values=_plan_root_keys(view)))
+        steps.append(Step(name="accounts", snippet="accounts", values=values | {"deleted_imports": deleted_accounts}))
+    values = _plan_root_keys(view)
+    # Without the step, a script would remove an excepted key that has returned.
+    if any(values[name] for name in ("ssh_keys", "deleted_imports", "is_exclusive", "exceptions")):
+        steps.append(Step(name="root-keys", snippet="root_keys", values=values))
     if are_passwords_disabled(description, node.node):
         values = {"unit": target.ssh["unit"], "login_keys": _list_login_keys(description, accounts)}
         steps.append(Step(name="password-login", snippet="password_login", values=values))
@@ -46,7 +47,7 @@ def plan_login_steps(view: View, target: Target, node: NodeView) -> list[Step]:
 
 
 def _list_deleted_imports(description: Description, node: str) -> list[str]:
-    """Return the deleted accounts and keys of an import, except the accounts that an exclusive table closes anyway."""
+    """Return the deleted access of an import, except the accounts that an exclusive table closes anyway."""
     is_exclusive = "account" in description.exclusive.tables
     return [name for name in list_deleted_accounts(description, node) if "/" in name or not is_exclusive]
 
@@ -113,14 +114,13 @@ def _list_store_entries(account: dict[str, Any]) -> list[str]:
 
 def _plan_root_keys(view: View) -> dict[str, Any]:
     keys = view.description.ssh.root_keys
-    deleted_imports = list_deleted_root_keys(view.description)
-    exclusive = _plan_exclusive(view.description, "ssh.root_keys", has_deleted_imports=bool(deleted_imports))
+    exclusive = _plan_exclusive(view.description, "ssh.root_keys")
     node_keys = [node.node.ssh_user_key for node in view.nodes if node.node.ssh_user_key]
     return {
         "maker": view.nodes[0].name,
         "ssh_keys": _plan_keys(keys),
         "kept": [compute_fingerprint(key) for key in (*keys, *node_keys) if exclusive["is_exclusive"]],
-        "deleted_imports": deleted_imports,
+        "deleted_imports": list_deleted_root_keys(view.description),
         **exclusive,
     }
 
@@ -131,10 +131,11 @@ def _plan_keys(keys: Iterable[str]) -> list[dict[str, str]]:
     ]
 
 
-def _plan_exclusive(description: Description, table: str, *, has_deleted_imports: bool = False) -> dict[str, Any]:
+def _plan_exclusive(description: Description, table: str) -> dict[str, Any]:
     """Return whether [exclusive] removes the table's undescribed entries, and the patterns that exempt some of them."""
     is_exclusive = table in description.exclusive.tables
-    patterns = description.exclusive.exceptions if is_exclusive or has_deleted_imports else ()
+    # A pattern also keeps a root key that has returned, or that an import has found.
+    patterns = description.exclusive.exceptions if is_exclusive or table == "ssh.root_keys" else ()
     return {
         "is_exclusive": is_exclusive,
         "exceptions": [pattern for pattern in patterns if can_match_host_kind(pattern, HOST_KINDS[table])],

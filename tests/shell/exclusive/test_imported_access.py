@@ -1,4 +1,4 @@
-"""An account or key that is deleted between an import and the first apply is removed only by a plan."""
+"""An account, group or key that is deleted between an import and the first apply is removed only by a plan."""
 
 from __future__ import annotations
 
@@ -13,13 +13,17 @@ pytestmark = pytest.mark.not_quick
 PLAN = """
 plan_from=plan approved_plan='change accounts removal account/anna
 change accounts removal account/anna KEY
+change accounts removal account/anna group/adm
 change root-keys removal root-key/KEY'
+described_root_keys=''
 require_planned() { :; }
+list_key_sessions() { :; }
 record_node_removals() { loginctl node "$1"; }
 record_cluster_removals() { loginctl cluster "$1"; }
 """
 ACCOUNT, KEY = "want_no_imported_accounts anna", "want_no_imported_accounts anna/key/KEY"
-ROOT_KEY = "step=root-keys; want_no_imported_root_keys KEY"
+ROOT_KEY = "step=root-keys; want_no_revoked_root_keys '' KEY"
+GROUP = "want_no_imported_accounts anna/group/adm"
 ALL = f"{ACCOUNT}; {KEY}; {ROOT_KEY}"
 
 CASES = {
@@ -28,8 +32,12 @@ CASES = {
     ),
     "its key": Case(KEY, changes={ANNAS_KEYS: "\n"}, calls=["loginctl node accounts anna/key/KEY"]),
     "root key": Case(ROOT_KEY, changes={ROOT_KEYS: "\n"}, calls=["loginctl cluster root-keys KEY"]),
-    "others": Case("want_no_imported_accounts ben backup anna/key/OTHER; want_no_imported_root_keys OTHER"),
-    "excepted root key": Case(f"{ROOT_KEY} root-key/laptop"),
+    "others": Case("want_no_imported_accounts ben backup anna/key/OTHER anna/group/staff"),
+    "other root key": Case("want_no_revoked_root_keys '' OTHER"),
+    "its group": Case(GROUP, calls=["gpasswd -d anna adm", "loginctl node accounts anna/group/adm"]),
+    "own group": Case(f"{OWN_LOGIN}; {GROUP}", 0, "login.account"),
+    "group without a plan": Case(f"plan_from=''; {GROUP}", 0, "exclusive.undescribed_do"),
+    "excepted root key": Case('want_no_revoked_root_keys "$(list_excepted_root_keys root-key/laptop)" KEY'),
     "no plan": Case(f"plan_from=''; {ACCOUNT}; {KEY}; {ROOT_KEY}; true", 0, "exclusive.undescribed_do"),
     "verify": Case(f"call=verify; {KEY}", 0, "exclusive.undescribed"),
     "requirements": Case(f"phase=need; {ALL}"),

@@ -17,7 +17,7 @@ ANNA, CARL = declare_account("anna", keys=[LAPTOP]), declare_account("carl", key
 IMPORT = "".join(
     [
         table("[ssh]", root_keys=[LAPTOP]),
-        declare_account("anna", keys=[LAPTOP, PHONE]),
+        declare_account("anna", keys=[LAPTOP, PHONE], groups=["sudo"]),
         CARL,
         table("[[user]]", name="carl@pam"),
         table("[[user]]", name="root@pam", email="ops@example.org"),
@@ -44,7 +44,8 @@ def test_an_unedited_import_has_deleted_nothing() -> None:
 
 def test_deleted_access_is_listed_for_the_nodes_that_had_it() -> None:
     key = f"anna/key/{compute_fingerprint(PHONE)}"
-    assert list_deleted(ANNA) == [["imported user/carl@pam"], [compute_fingerprint(LAPTOP)], [key], [key, "carl"]]
+    parts = ["anna/group/sudo", key]
+    assert list_deleted(ANNA) == [["imported user/carl@pam"], [compute_fingerprint(LAPTOP)], parts, [*parts, "carl"]]
 
 
 def test_an_excepted_account_stays_with_its_keys() -> None:
