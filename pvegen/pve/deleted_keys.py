@@ -80,6 +80,17 @@ def format_safe_values() -> list[str]:
     return found
 
 
+def list_safe_values(table: str) -> dict[str, tuple[str, list[str]]]:
+    """Return the option and the patterns of its safe values for each key that is reset or judged once it is deleted."""
+    found = {}
+    for key, reset in load_deleted_keys()["reset"].get(table, {}).items():
+        option, _, default = reset.partition("=")
+        found[key] = (option, [default])
+    for key, patterns in load_deleted_keys()["safe"].get(table, {}).items():
+        found[key] = (_name_option(table, key), patterns)
+    return found
+
+
 def _name_option(table: str, key: str) -> str:
     option = load_options().get(table, {}).get(key)
     return option.name if option else key

@@ -147,7 +147,7 @@ revoke_key_in() {
     set -- "$revoked_owner" "$revoked_key"
     if [ "$revoked_file_kind" = shared ]; then
         leave_shared_key "$@" "$revoked_file"
-    elif [ "$revoked_file_kind:$revoked_when" = cluster:later ] && { [ "$call" != verify ] || [ -n "$revoked_how" ]; }; then
+    elif [ "$revoked_file_kind" = cluster ] && is_left_to_first_node; then
         leave_to_first_node "$revoked_key"
     elif ! can_edit_key_file "$revoked_owner" "$revoked_file"; then
         leave_key_file "$(name_key "$@")" "$revoked_owner" "$revoked_file"
@@ -160,6 +160,11 @@ revoke_key_in() {
             "$(name_key "$@" "$revoked_file")" {{ m("undo.remove") }} \
             "$(print_key_removals "$@" "$revoked_file")" remove_keys_of "$@" "$revoked_file"
     fi || is_key_left=yes
+}
+
+# is_left_to_first_node: returns whether to name the first node. verify does so only if that node needs a plan.
+is_left_to_first_node() {
+    [ "$revoked_when" = later ] && { [ "$call" != verify ] || [ "$revoked_how" = by-plan ]; }
 }
 
 # leave_to_first_node FINGERPRINT: reports that the first node has yet to revoke one of root's keys, and fails.

@@ -1,12 +1,13 @@
-# remove_access NAME FUNCTION...: calls the function. A plan shows this call as a removal. Formerly described access
-# is then listed as removed.
+# remove_access NAME ITEM|'' FUNCTION...: calls the function. A plan shows this call as a removal. ITEM is formerly
+# described access, which is then listed as removed.
 remove_access() {
-    shift
+    unlisted_item=$2
+    shift 2
     "$@" || return 1
-    if [ -z "${former_item:-}" ]; then return 0; fi
+    if [ -z "$unlisted_item" ]; then return 0; fi
     if [ "$step" = root-keys ]; then
-        record_cluster_removals "$step $former_item"
+        record_cluster_removals "$step $unlisted_item"
     else
-        record_node_removals "$step $former_item"
+        record_node_removals "$step $unlisted_item"
     fi
 }

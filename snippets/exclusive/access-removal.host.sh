@@ -11,7 +11,8 @@ remove_by_plan() {
         report_undescribed_access "$removed_name" "$removed_lines" "$removing_node"
         return 1
     fi
-    irreversible differs "$removed_name" {{ m("exclusive.remove") }} "$removed_lines" remove_access "$removed_name" "$@"
+    irreversible differs "$removed_name" {{ m("exclusive.remove") }} "$removed_lines" \
+        remove_access "$removed_name" "${former_item:-}" "$@"
     if ! uses_plan; then note "also: "{{ m("exclusive.needs_plan", again=v("$again")) }}; fi
     is_changing
 }
@@ -32,7 +33,7 @@ report_undescribed_access() {
     report_undescribed_object "$1" "$3" diff "$2"
 }
 
-# describe_remove_access NAME FUNCTION...: describes the removal, for a plan.
+# describe_remove_access NAME ITEM FUNCTION...: describes the removal, for a plan.
 describe_remove_access() {
     printf 'removal %s\n' "$1"
     if [ -n "${keeping_exception:-}" ]; then

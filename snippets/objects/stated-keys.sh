@@ -16,13 +16,17 @@ expect_stated_key() {
         *"$line_break$stated_line$line_break"*) was_unsafe=yes ;;
         *) was_unsafe='' ;;
     esac
+    # An import has found the value, and the key was deleted before an apply could record it.
+    case ${described_objects:-}$line_break in
+        *"imported key/$stated_subject/${stated_key##*.}$line_break"*) was_unsafe=${was_unsafe:-imported} ;;
+    esac
     if [ -n "$stated_value" ]; then
         kept_value=$stated_value
     elif [ -z "$was_unsafe" ] || ! kept_value=$("$@"); then
         return 0
     fi
     if is_safe_value "$stated_key" "$kept_value"; then
-        if [ -n "$was_unsafe" ] && is_applying; then forget_unsafe_key "$stated_line"; fi
+        if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
         report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
     elif [ -z "$was_unsafe" ] && is_applying; then

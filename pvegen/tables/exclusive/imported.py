@@ -5,19 +5,21 @@ the names of accounts/imported.py and firewall/imported.py, it has:
 
     user/NAME     user/NAME/group/GROUP     token/ID     acl/PATH:HOLDER:ROLE     key/OBJECT/OPTION
 
-The last is a key whose default is safer. It is reset only while its object is described.
+The last is a key with an unsafe value. It is reset or reported only while its object is described.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from fnmatch import fnmatchcase
 
 from pvegen.describe.derivation.cluster_objects import list_cluster_objects
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.pve.collections import list_described_objects
-from pvegen.pve.deleted_keys import load_deleted_keys
+from pvegen.pve.deleted_keys import list_safe_values
+from pvegen.pve.removal import load_removal_kinds
 from pvegen.pve.text import escape_non_ascii
 from pvegen.tables.accounts.imported import list_login_names
 from pvegen.tables.firewall.imported import is_firewall_owner_described, list_firewall_access
@@ -78,13 +80,12 @@ def _list_memberships(description: Description) -> Iterator[str]:
 
 
 def _list_unsafe_keys(view: View) -> Iterator[str]:
-    """Yield the described keys that a plan resets once they are deleted, unless they have their default."""
+    """Yield the described keys that are reset or judged once they are deleted, unless their value is safe."""
     for table_name, name, table in _list_key_owners(view):
-        for key, reset in load_deleted_keys()["reset"][table_name].items():
-            option, _, default = reset.partition("=")
+        for key, (option, patterns) in list_safe_values(table_name).items():
             value = getattr(table, key)
             stored = int(value) if isinstance(value, bool) else value
-            if value is not None and str(stored) != default:
+            if value is not None and not any(fnmatchcase(str(stored), pattern) for pattern in patterns):
                 yield f"{_KEY}{name}/{option}"
 
 
@@ -94,9 +95,9 @@ def _list_key_owners(view: View) -> Iterator[tuple[str, str, Table]]:
     if description.datacenter.list_explicit_keys():
         yield "datacenter", "options", description.datacenter
     cluster_objects = list_cluster_objects(view)
-    for table_name in load_deleted_keys()["reset"]:
+    for table_name in filter(list_safe_values, load_removal_kinds()):
         names = [entry.name for entry in cluster_objects if entry.kind.name == table_name]
-        entries = list_described_objects(description, table_name) if names else ()
+        entries = list_described_objects(description, table_name)
         # The storages of local pools come last, and have no entry.
         for name, entry in zip(names, entries, strict=False):
             yield table_name, name, entry

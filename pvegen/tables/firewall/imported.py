@@ -1,6 +1,7 @@
 """Names the firewall's entries that let connections in, for `imported` in [exclusive].
 
 The names are those of plans, such as "firewall/rule/IN_ACCEPT_-p_icmp" or "firewall/option/policy_in:ACCEPT".
+"firewall/members/NAME" stands for all members of an IP set.
 """
 
 from __future__ import annotations
@@ -11,17 +12,18 @@ from collections.abc import Iterator
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
-from pvegen.pve.deleted_keys import load_deleted_keys
+from pvegen.pve.deleted_keys import list_safe_values
 from pvegen.tables.firewall.lines import format_firewall_option
 from pvegen.tables.firewall.model import FirewallRule
 from pvegen.tables.firewall.objects import list_rule_objects
 from pvegen.tables.firewall.plan import list_management_networks
 
+_MEMBERS = "firewall/members/"
 _GROUP_IN_NAME = re.compile(r"(?:^firewall/group/|/GROUP_)(?P<rest>.+)")
 
 
 def list_firewall_access(view: View) -> Iterator[str]:
-    """Yield the management networks, the accepting rules, and the options whose default is safer."""
+    """Yield the management networks, the accepting rules with their IP sets, and the unsafe options."""
     firewall = view.description.firewall
     if not firewall.management:
         return
@@ -37,12 +39,18 @@ def list_firewall_access(view: View) -> Iterator[str]:
     for prefix, rules in rules_by_prefix.items():
         accepting = tuple(rule for rule in rules if _accepts(rule, view.description))
         yield from (entry.name for entry in list_rule_objects(prefix, accepting))
+        addresses = {(address or "").lower() for rule in accepting for address in (rule.source, rule.dest)}
+        for ipset in firewall.ipset:
+            if ipset.cidr and f"+{ipset.name.lower()}" in addresses:
+                yield _MEMBERS + ipset.name.lower()
 
 
 def is_firewall_owner_described(name: str, description: Description) -> bool:
-    """Return whether [firewall] is described, and the node and the security group that the name has."""
+    """Return whether [firewall] is described, and the IP set, node and security group that the name has."""
     if not description.firewall.management:
         return False
+    if name.startswith(_MEMBERS):
+        return any(name == _MEMBERS + ipset.name.lower() and ipset.cidr is None for ipset in description.firewall.ipset)
     node_prefixes = tuple(f"firewall/node/{node.name}/" for node in description.node)
     if name.startswith("firewall/node/") and not name.startswith(node_prefixes):
         return False
@@ -66,9 +74,9 @@ def _accepts(rule: FirewallRule, description: Description) -> bool:
 
 def _list_unsafe_options(prefix: str, table_name: str, table: Table) -> Iterator[str]:
     """Yield the names of `format_unsafe_option` in snippets/firewall/options.awk."""
-    for key, reset in load_deleted_keys()["reset"][table_name].items():
+    for key, (_, safe_values) in list_safe_values(table_name).items():
         if getattr(table, key) is None:
             continue
         value = format_firewall_option(getattr(table, key))
-        if reset != f"{key}={value}":
+        if value not in safe_values:
             yield f"{prefix}/option/{key}:{value}"

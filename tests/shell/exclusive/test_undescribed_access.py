@@ -40,7 +40,7 @@ CASES = {
     "left to the undo": Case(f"{ACCOUNTS}; {KEYS}", given={ENTRIES: "accounts anna found\naccounts KEY found\n"}),
     "verify": Case(f"call=verify; {ACCOUNTS}", 0, "exclusive.undescribed"),
     "check": Case(f"call=check plan_from=''; {ACCOUNTS}", 0, "exclusive.needs_plan"),
-    "key": Case(KEYS, changes={ROOT_KEYS: "\n"}),
+    "key": Case(KEYS, changes={ROOT_KEYS: "\n", "/etc/pve/pvegen-described": "root-key KEY\n"}),
     "repeated key": Case(
         f'call=verify; {KEYS}; echo "failures: $points_bad"', given={ROOT_KEYS: KEY * 2}, prints="failures: 1\n"
     ),

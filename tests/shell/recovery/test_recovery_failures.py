@@ -66,6 +66,17 @@ def test_a_failed_restore_keeps_the_old_database_and_the_login(shell: ShellRunne
     assert_outcomes(shell, "main restore 2026", table, setup=setup, afterwards=state)
 
 
+def test_a_restore_keeps_the_list_of_removed_access(shell: ShellRunner) -> None:
+    shell.write("/etc/pve/pvegen-removals.dates", "1767225600 root-keys KEY\n")
+    setup = succeeding("refuse_other_copy", "refuse_working_node", "explain_restore")
+    table = {
+        "": Outcome(0, "KEY copied", "Done."),
+        failing_for("cat", "*.dates"): Outcome(1, "old", "could not be saved"),
+    }
+    state = f"trace $(cut -d ' ' -f 3 {COPY}/../../removals.dates) $(cat {DATABASE})"
+    assert_outcomes(shell, "main restore 2026", table, setup=setup, afterwards=state)
+
+
 def test_a_failed_unpack_is_reported_and_leaves_no_decrypted_copy(shell: ShellRunner) -> None:
     encrypted = "touch 2026\n" + succeeding("decrypt_copy")
     table = {
