@@ -711,6 +711,7 @@ restore() {
     # A lost login must not leave the node without /etc/pve.
     trap '' HUP INT PIPE
     keep_root_keys || stop_restore "$root_keys could not be saved. See: df -h"
+    keep_removals || stop_restore 'the list of removed access could not be saved. See: df -h'
     prepare_database || stop_restore "$database.new could not be written. See: df -h"
     systemctl stop pve-cluster corosync
     # pmxcfs holds this lock while it runs (main in pmxcfs.c).
@@ -749,6 +750,13 @@ explain_restore() {
 keep_root_keys() {
     [ -s "$root_keys" ] && [ "$(readlink -f "$root_keys")" = /etc/pve/priv/authorized_keys ] || return 0
     cat "$root_keys" >"$root_keys.new" && sync "$root_keys.new" && mv -f "$root_keys.new" "$root_keys"
+}
+
+# keep_removals: adds the cluster's list of removed access to this node's, because the copy has only that of its time.
+keep_removals() {
+    store=${copies%/*}
+    [ -s /etc/pve/pvegen-removals.dates ] && [ -d "$store" ] || return 0
+    cat /etc/pve/pvegen-removals.dates >>"$store/removals.dates"
 }
 
 # prepare_database: writes the copy's database next to the present one. It leaves out a firewall trial: nothing would

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3ebc793edfd074aea4289c4d178756f2437b57aff7a5426456381b320a4e2474'
+digest='8a52440370cc9832c198f8a79f8416240504d51ffd12cbd9dafa45f7a8414e4d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5889,7 +5889,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 86f3fe282d995590abcf7e8a96768bdd75484264100ddd3e1da13c804ac76bc8
+# RUNTIME 0.16.0 etcnet 34b821f1cf19f830927120e0bd196b91bbca01212d07146ff08c042de235596a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5897,7 +5897,7 @@ list_replication_targets() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS c165202c2e7cc4eb53b1c51f98b216ea98270d7182cd9692ec0a8e8772daf7df
+# HANDS 5634bb13c16dfb77ab3d34690b3e51cabf128f7a74a693170dd689276d685078
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -6660,6 +6660,18 @@ write_key_file_of() {
     fi
 }
 
+# record_root_keys [FINGERPRINT...]: adds these keys to the cluster's record, in the first node's apply. Its rollback
+# clears them, because it leaves the keys that it has found. Without quorum no key is added, and none is recorded.
+record_root_keys() {
+    if ! is_changing || is_word join "$step_names"; then return 0; fi
+    earlier_record=$(cat "$(existing "$described_record")") || return 0
+    new_record=$(printf '%s\n' "$earlier_record" | awk -v keys="$*" -v action="$call" '
+        NF && !(action == "rollback" && $1 == "root-key")
+        END { for (i = split(keys, key, " "); i > 0; i--) print "root-key", key[i] }' | sort -u)
+    if [ "$new_record" = "$earlier_record" ]; then return 0; fi
+    write_cluster_record "$described_record" "$new_record" || return 0
+}
+
 # write_password_block PATH LINES: writes the sshd configuration with these lines as the block for password logins.
 write_password_block() {
     new_sshd_config=$(print_with_password_block "$1" "$2") || return 1
@@ -6757,6 +6769,20 @@ write_script_copy() {
     if (umask 077 && cat "$1" >"$2.new.$$") && replace "$2.new.$$" "$2"; then return 0; fi
     rm -f "$2.new.$$"
     return 1
+}
+
+# remove_access NAME ITEM|'' FUNCTION...: calls the function. A plan shows this call as a removal. ITEM is formerly
+# described access, which is then listed as removed.
+remove_access() {
+    unlisted_item=$2
+    shift 2
+    "$@" || return 1
+    if [ -z "$unlisted_item" ]; then return 0; fi
+    if [ "$step" = root-keys ]; then
+        record_cluster_removals "$step $unlisted_item"
+    else
+        record_node_removals "$step $unlisted_item"
+    fi
 }
 
 # --- State-changing functions for single lines of a file
@@ -10623,6 +10649,10 @@ find_recorded_steps() {
         recorded_steps="$recorded_steps $undo_name"
         if ! is_word "$undo_name" "$step_names"; then absent_steps="$absent_steps $undo_name"; fi
     done
+    # A revoked root key can return at any time.
+    if ! is_word root-keys "$step_names$absent_steps" && [ -n "$(list_former_root_keys 2>/dev/null)" ]; then
+        absent_steps="$absent_steps root-keys"
+    fi
     step_names=$step_names$absent_steps
 }
 
@@ -11944,6 +11974,72 @@ note_unseen_source() {
     case $tap in *"$1"*) ;; *) note "also: $1" ;; esac
 }
 
+# --- Revoked SSH keys that still give access, because they have returned or have an open session.
+# The cluster's record has "root-key FINGERPRINT" for each key that root was ever given. It is part of every copy of
+# /etc/pve, so a restored key comes with its line. The lists of removals also have the keys of earlier releases.
+
+# list_former_root_keys: prints the fingerprints of the record and of both lists. Some may still be described.
+list_former_root_keys() {
+    if has_described_record; then read_described_lines root-key; fi
+    for key_list in /etc/pve/pvegen-removals "$state_dir/removals"; do
+        [ -f "$key_list" ] || [ -f "$key_list.dates" ] || continue
+        read_removed_access "$key_list" | sed -n 's/^[0-9]* root-keys //p'
+    done
+}
+
+# want_no_revoked_root_keys 'KEPT...' 'IMPORTED...': ensures that none of those keys, and none of these imported ones,
+# gives access, unless it is kept or described. The arguments are fingerprints.
+want_no_revoked_root_keys() {
+    if [ "$phase" != want ] || [ "$call" = rollback ] || [ -n "${is_other_build:-}${secret:-}" ]; then return 0; fi
+    # A join replaces this node's /etc/pve.
+    if ! pmxcfs_is_up || { is_word join "$step_names" && ! is_member; }; then return 0; fi
+    former_keys=$({ list_former_root_keys; printf '%s\n' "$2" | tr ' ' '\n'; } |
+        awk -v kept=" $1 $described_root_keys " 'NF && !index(kept, " " $1 " ") && !seen[$1]++')
+    if [ -z "$former_keys" ]; then return 0; fi
+    root_fingerprints=$(print_all_key_files_of root | read_authorized_keys | awk '{ printf "%s ", $1 }')
+    root_sessions=$(list_key_sessions)
+    for former_item in $former_keys; do
+        keeping_exception=root-key/$former_item
+        if is_word "$former_item" "$root_fingerprints"; then revoke_returned_root_key "$former_item"; fi
+        require_no_key_session root "$former_item" "$root_sessions"
+    done
+    keeping_exception='' former_item=''
+}
+
+# revoke_returned_root_key FINGERPRINT: ensures, by a plan, that root lacks the key, unless it is recorded or a node's.
+revoke_returned_root_key() {
+    if has_entry "$1"; then return 0; fi
+    key_remover_turn=now
+    if [ "$only" != "$step" ] && is_word join "$step_names"; then key_remover_turn=later; fi
+    case $(judge_root_key "$1" "$(list_node_keys)") in
+        node) ;;
+        other) revoke_key_of root "$1" "$key_remover_turn" by-plan ;;
+        *) spare_possible_node_key "$1" ;;
+    esac
+}
+
+# require_no_key_session OWNER FINGERPRINT SESSIONS: reports, and fails, if a key that no file has is still logged in.
+# The script ends no process, because it may be in the middle of important work.
+require_no_key_session() {
+    session_ids=$(printf '%s\n' "$3" | awk -v login="$1 $2" '$1 " " $2 == login { print $3 }' | paste -s -d ' ' -)
+    if [ -z "$session_ids" ] || [ -n "$(list_files_with_key "$1" "$2")" ]; then return 0; fi
+    leave_revocation "$(name_key "$1" "$2")" --fault "key.session|name=$1|fingerprint=$2" "the SSH key $2 of $1 is revoked, but still has an open session" \
+        "end it: kill $session_ids"
+}
+
+# list_key_sessions: prints "USER FINGERPRINT PID" for each open connection of sshd whose login its log still has.
+list_key_sessions() {
+    open_connections=$(run_query ss -n -p -t state established | grep -e '"sshd[-"]') || return 0
+    { printf '%s\n' "$open_connections" - && read_sshd_log; } | awk '
+        !is_log && $0 == "-" { is_log = 1 }
+        !is_log { gsub(/\[(::ffff:)?|\]/, "", $4); processes[$4] = $5; open_count++ }
+        $1 == "Accepted" && ($6 ":" $8) in processes {
+            for (i = split(processes[$6 ":" $8], pids, /pid=/); i > 1; i--) print $4, $11, pids[i] + 0
+            delete processes[$6 ":" $8]
+            if (!--open_count) exit
+        }'
+}
+
 # --- SSH keys that a plan revokes in one place, and that still give access in another. A PLACE is "account/NAME",
 # "account/root" for root's keys, or "bundle-signers"
 
@@ -12004,8 +12100,16 @@ find_surviving_keys() {
 # data is the key's earlier lines in base64.
 # A function fails if the key has to stay, so that its entry is kept. The spare_ and leave_ functions always fail.
 
-# undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
+# undo_root_keys: revokes all of root's keys that were ever described.
 undo_root_keys() {
+    undo_other_root_keys
+    want_no_revoked_root_keys '' ''
+}
+
+# undo_other_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
+undo_other_root_keys() {
+    described_root_keys=$*
+    record_root_keys "$@"
     undo_entries undo_root_key "$@" "$(printf '%s:options ' "$@")"
 }
 
@@ -12116,15 +12220,15 @@ leave_key_file() {
     fi
 }
 
-# revoke_key_of OWNER FINGERPRINT [later]: ensures that none of the owner's files has the key. With "later", another
-# node removes it from the cluster's file. Fails if it stays in any.
+# revoke_key_of OWNER FINGERPRINT [now|later [by-plan]]: ensures that none of the owner's files has the key. With
+# "later", another node removes it from the cluster's file. Fails if it stays in any.
 revoke_key_of() {
     note_unseen_keys "$1"
     track_key revoked "account/$1" "$2"
     files_with_key=$(list_files_with_key "$1" "$2")
     if [ -z "$files_with_key" ]; then return 0; fi
     if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
-    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} is_key_left=''
+    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} revoked_how=${4:-} is_key_left=''
     for_each_line revoke_key_in "$files_with_key"
     [ -z "$is_key_left" ]
 }
@@ -12135,16 +12239,24 @@ revoke_key_in() {
     set -- "$revoked_owner" "$revoked_key"
     if [ "$revoked_file_kind" = shared ]; then
         leave_shared_key "$@" "$revoked_file"
-    elif [ "$revoked_file_kind" = cluster ] && [ "$revoked_when" = later ] && [ "$call" != verify ]; then
+    elif [ "$revoked_file_kind" = cluster ] && is_left_to_first_node; then
         leave_to_first_node "$revoked_key"
     elif ! can_edit_key_file "$revoked_owner" "$revoked_file"; then
         leave_key_file "$(name_key "$@")" "$revoked_owner" "$revoked_file"
+    elif [ "$revoked_how" = by-plan ]; then
+        remove_by_plan "$(name_key "$@" "$revoked_file")" "$(print_key_removals "$@" "$revoked_file")" "$node" \
+            remove_keys_of "$@" "$revoked_file"
     else
         note_unrevoked "$(name_key "$@")"
         differs --fault "key.undescribed|name=$revoked_owner|fingerprint=$revoked_key" "$revoked_owner still has the SSH key $revoked_key, which is no longer described" \
             "$(name_key "$@" "$revoked_file")" 'remove: no longer described' \
             "$(print_key_removals "$@" "$revoked_file")" remove_keys_of "$@" "$revoked_file"
     fi || is_key_left=yes
+}
+
+# is_left_to_first_node: returns whether to name the first node. verify does so only if that node needs a plan.
+is_left_to_first_node() {
+    [ "$revoked_when" = later ] && { [ "$call" != verify ] || [ "$revoked_how" = by-plan ]; }
 }
 
 # leave_to_first_node FINGERPRINT: reports that the first node has yet to revoke one of root's keys, and fails.
@@ -12244,7 +12356,7 @@ undo_account_part() {
     case $2 in
         /-?) set_account_field "$1" "${2#/}" "$3" ;;
         /key/*:options) undo_key_options "$1" "$1$2" "$3" ;;
-        /key/*) is_kept_by_rollback "$3" || revoke_key_of "$1" "${2#/key/}" ;;
+        /key/*) is_kept_by_rollback "$3" || revoke_account_key "$1" "${2#/key/}" ;;
         /group/*) is_kept_by_rollback "$3" || revoke_group "$1" "${2#/group/}" ;;
         /*) is_kept_by_rollback "$3" || finish_account_undo "$1" ;;
         *)
@@ -12252,6 +12364,13 @@ undo_account_part() {
             finish_account_undo "$1"
             ;;
     esac
+}
+
+# revoke_account_key NAME FINGERPRINT: ensures that the account lacks the key. Fails while it stays, or has a session.
+revoke_account_key() {
+    revoke_key_of "$1" "$2" || return 1
+    record_node_removal "$1/key/$2"
+    [ "$call" = rollback ] || require_no_key_session "$1" "$2" "$(list_key_sessions)"
 }
 
 # is_kept_by_rollback added|found: returns whether this is a rollback, and the access is older than our first change.
@@ -13358,6 +13477,52 @@ is_foreign_script() {
 is_needed_by_update() {
     [ -s "$1" ] && is_update_unfinished || return 1
     is_update_script "$1" || ! grep -q -x -F -e "target='$target'" "$1"
+}
+
+# --- Removing an account, a membership or an SSH key that has no undo record. Only "apply --plan" does that.
+# For formerly described access, $former_item is its name in the lists of removals, and $keeping_exception its pattern.
+
+# remove_by_plan NAME DIFF NODE FUNCTION...: handles an undescribed object, which the function removes on NODE. Returns
+# whether it has been removed.
+remove_by_plan() {
+    removed_name=$1 removed_lines=$2 removing_node=$3
+    shift 3
+    note_revocation "$removing_node"
+    if ! is_own_removal "$removed_name" "$removing_node"; then
+        report_undescribed_access "$removed_name" "$removed_lines" "$removing_node"
+        return 1
+    fi
+    irreversible differs "$removed_name" 'remove' "$removed_lines" \
+        remove_access "$removed_name" "${former_item:-}" "$@"
+    if ! uses_plan; then note "also: ""Only a plan removes objects: sh $again plan FILE; sh $again apply --plan FILE"; fi
+    is_changing
+}
+
+# is_own_removal NAME NODE: returns whether the removal is a change of this run. check lists it; apply needs a plan.
+is_own_removal() {
+    [ "$node" = "$2" ] && { [ "$call" = check ] || has_consent "$1"; }
+}
+
+# report_undescribed_access NAME DIFF NODE: reports an object that stays until NODE applies a plan with its removal.
+report_undescribed_access() {
+    if [ "$call" = check ]; then
+        point ok "$1" "SKIP not in the description; only the script of $3 removes objects"
+        others_changes=$((others_changes + 1))
+        return 0
+    fi
+    note_access "${1%% *}"
+    report_undescribed_object "$1" "$3" diff "$2"
+}
+
+# describe_remove_access NAME ITEM FUNCTION...: describes the removal, for a plan.
+describe_remove_access() {
+    printf 'removal %s\n' "$1"
+    if [ -n "${keeping_exception:-}" ]; then
+        print_effect 3 "this access ends; to keep it, add $keeping_exception to except in [exclusive]"
+    else
+        print_effect 3 'can no longer log in'
+    fi
+    print_change_difference
 }
 
 # --- Single lines of a file. Setting and restoring them is one edit: FUNCTION prints the described lines, and "true"
@@ -21877,6 +22042,8 @@ function add_deleted_import(name) {
         print "record key", substr(name, 1, RSTART - 1), substr(name, RSTART + 1)
     } else if (name ~ /^firewall\/(node\/[^\/]*\/)?option\//) {
         print "record firewall-option", substr(name, 10)
+    } else if (sub(/^firewall\/members\//, "", name)) {
+        print "record firewall-members ipset/" name
     } else if (sub(/^firewall\//, "", name)) {
         print "record firewall", name
         print "record firewall-found", name

@@ -6,6 +6,7 @@ import os
 from functools import cache
 from typing import Any
 
+from pvegen.pve.access import to_realm_option_name
 from pvegen.pve.options import load_options
 from pvegen.pve.removal import load_removal_kinds
 from pvegen.support.cache import parse_toml_cached
@@ -92,6 +93,8 @@ def list_safe_values(table: str) -> dict[str, tuple[str, list[str]]]:
 
 
 def _name_option(table: str, key: str) -> str:
+    if table == "realm":
+        return to_realm_option_name(key)
     option = load_options().get(table, {}).get(key)
     return option.name if option else key
 

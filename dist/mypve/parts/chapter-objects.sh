@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 9b5ab402635581aea9a6f01f2570babeedda23bfe2f0af69f997aae5cc52d605
+# CHAPTER objects 63c395c9e96e2865675f217b17432f5b4e0086bb749bddf258e57333726ae77c
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -812,7 +812,7 @@ expect_stated_options() {
     case $step:$thing in
         site-*) return 0 ;;
         *:'storage/'*) judged_options='shared smbversion' ;;
-        *:'realm/'*) judged_options='groups_claim groups-autocreate sslversion' ;;
+        *:'realm/'*) judged_options='groups-claim groups-autocreate sslversion' ;;
         *:'job/'*) judged_options='script' ;;
         *:'status.cfg/'*) judged_options='influxdbproto otel-protocol' ;;
         *:'notifications.cfg/'*) judged_options='mode disable' ;;

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys 5ca82b75c50ff6c60a08a481c1d552d44f18b3499e032b93a9fd1dfde1bc365c
+# CHAPTER stated-keys b9aa7444a51225979684766eefb50aa079826c8f7f72cf785de42129d23e74f4
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -15,13 +15,17 @@ expect_stated_key() {
         *"$line_break$stated_line$line_break"*) was_unsafe=yes ;;
         *) was_unsafe='' ;;
     esac
+    # An import has found the value, and the key was deleted before an apply could record it.
+    case ${described_objects:-}$line_break in
+        *"imported key/$stated_subject/${stated_key##*.}$line_break"*) was_unsafe=${was_unsafe:-imported} ;;
+    esac
     if [ -n "$stated_value" ]; then
         kept_value=$stated_value
     elif [ -z "$was_unsafe" ] || ! kept_value=$("$@"); then
         return 0
     fi
     if is_safe_value "$stated_key" "$kept_value"; then
-        if [ -n "$was_unsafe" ] && is_applying; then forget_unsafe_key "$stated_line"; fi
+        if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
         report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
     elif [ -z "$was_unsafe" ] && is_applying; then
@@ -44,7 +48,7 @@ is_safe_value() {
         'file.mode=[0-7][0145][0145]' file.owner=root file.owner=0 file.group=root file.group=0 \
         dataset.sync=standard dataset.sync=always 'ceph.pool.size=[2-9]' ceph.pool.size=10 \
         'ceph.pool.min_size=[2-9]' ceph.pool.min_size=10 storage.shared= storage.shared=0 \
-        storage.smbversion= storage.smbversion=default 'storage.smbversion=3*' realm.groups_claim= \
+        storage.smbversion= storage.smbversion=default 'storage.smbversion=3*' realm.groups-claim= \
         realm.groups-autocreate= realm.groups-autocreate=0 realm.sslversion= \
         'realm.sslversion=tlsv1_[23]' job.script= status.cfg.influxdbproto= \
         status.cfg.influxdbproto=udp status.cfg.influxdbproto=https status.cfg.otel-protocol= \

@@ -33,3 +33,15 @@ write_key_file_of() {
     fi
 }
 
+# record_root_keys [FINGERPRINT...]: adds these keys to the cluster's record, in the first node's apply. Its rollback
+# clears them, because it leaves the keys that it has found. Without quorum no key is added, and none is recorded.
+record_root_keys() {
+    if ! is_changing || is_word join "$step_names"; then return 0; fi
+    earlier_record=$(cat "$(existing "$described_record")") || return 0
+    new_record=$(printf '%s\n' "$earlier_record" | awk -v keys="$*" -v action="$call" '
+        NF && !(action == "rollback" && $1 == "root-key")
+        END { for (i = split(keys, key, " "); i > 0; i--) print "root-key", key[i] }' | sort -u)
+    if [ "$new_record" = "$earlier_record" ]; then return 0; fi
+    write_cluster_record "$described_record" "$new_record" || return 0
+}
+

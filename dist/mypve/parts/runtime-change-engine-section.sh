@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS c165202c2e7cc4eb53b1c51f98b216ea98270d7182cd9692ec0a8e8772daf7df
+# HANDS 5634bb13c16dfb77ab3d34690b3e51cabf128f7a74a693170dd689276d685078
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

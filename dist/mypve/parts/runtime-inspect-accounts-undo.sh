@@ -51,7 +51,7 @@ undo_account_part() {
     case $2 in
         /-?) set_account_field "$1" "${2#/}" "$3" ;;
         /key/*:options) undo_key_options "$1" "$1$2" "$3" ;;
-        /key/*) is_kept_by_rollback "$3" || revoke_key_of "$1" "${2#/key/}" ;;
+        /key/*) is_kept_by_rollback "$3" || revoke_account_key "$1" "${2#/key/}" ;;
         /group/*) is_kept_by_rollback "$3" || revoke_group "$1" "${2#/group/}" ;;
         /*) is_kept_by_rollback "$3" || finish_account_undo "$1" ;;
         *)
@@ -59,6 +59,13 @@ undo_account_part() {
             finish_account_undo "$1"
             ;;
     esac
+}
+
+# revoke_account_key NAME FINGERPRINT: ensures that the account lacks the key. Fails while it stays, or has a session.
+revoke_account_key() {
+    revoke_key_of "$1" "$2" || return 1
+    record_node_removal "$1/key/$2"
+    [ "$call" = rollback ] || require_no_key_session "$1" "$2" "$(list_key_sessions)"
 }
 
 # is_kept_by_rollback added|found: returns whether this is a rollback, and the access is older than our first change.

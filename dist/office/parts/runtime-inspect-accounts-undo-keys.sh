@@ -4,8 +4,16 @@
 # data is the key's earlier lines in base64.
 # A function fails if the key has to stay, so that its entry is kept. The spare_ and leave_ functions always fail.
 
-# undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
+# undo_root_keys: revokes all of root's keys that were ever described.
 undo_root_keys() {
+    undo_other_root_keys
+    want_no_revoked_root_keys '' ''
+}
+
+# undo_other_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
+undo_other_root_keys() {
+    described_root_keys=$*
+    record_root_keys "$@"
     undo_entries undo_root_key "$@" "$(printf '%s:options ' "$@")"
 }
 
@@ -116,15 +124,15 @@ leave_key_file() {
     fi
 }
 
-# revoke_key_of OWNER FINGERPRINT [later]: ensures that none of the owner's files has the key. With "later", another
-# node removes it from the cluster's file. Fails if it stays in any.
+# revoke_key_of OWNER FINGERPRINT [now|later [by-plan]]: ensures that none of the owner's files has the key. With
+# "later", another node removes it from the cluster's file. Fails if it stays in any.
 revoke_key_of() {
     note_unseen_keys "$1"
     track_key revoked "account/$1" "$2"
     files_with_key=$(list_files_with_key "$1" "$2")
     if [ -z "$files_with_key" ]; then return 0; fi
     if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
-    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} is_key_left=''
+    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} revoked_how=${4:-} is_key_left=''
     for_each_line revoke_key_in "$files_with_key"
     [ -z "$is_key_left" ]
 }
@@ -135,16 +143,24 @@ revoke_key_in() {
     set -- "$revoked_owner" "$revoked_key"
     if [ "$revoked_file_kind" = shared ]; then
         leave_shared_key "$@" "$revoked_file"
-    elif [ "$revoked_file_kind" = cluster ] && [ "$revoked_when" = later ] && [ "$call" != verify ]; then
+    elif [ "$revoked_file_kind" = cluster ] && is_left_to_first_node; then
         leave_to_first_node "$revoked_key"
     elif ! can_edit_key_file "$revoked_owner" "$revoked_file"; then
         leave_key_file "$(name_key "$@")" "$revoked_owner" "$revoked_file"
+    elif [ "$revoked_how" = by-plan ]; then
+        remove_by_plan "$(name_key "$@" "$revoked_file")" "$(print_key_removals "$@" "$revoked_file")" "$node" \
+            remove_keys_of "$@" "$revoked_file"
     else
         note_unrevoked "$(name_key "$@")"
         differs --fault "key.undescribed|name=$revoked_owner|fingerprint=$revoked_key" "$revoked_owner still has the SSH key $revoked_key, which is no longer described" \
             "$(name_key "$@" "$revoked_file")" 'remove: no longer described' \
             "$(print_key_removals "$@" "$revoked_file")" remove_keys_of "$@" "$revoked_file"
     fi || is_key_left=yes
+}
+
+# is_left_to_first_node: returns whether to name the first node. verify does so only if that node needs a plan.
+is_left_to_first_node() {
+    [ "$revoked_when" = later ] && { [ "$call" != verify ] || [ "$revoked_how" = by-plan ]; }
 }
 
 # leave_to_first_node FINGERPRINT: reports that the first node has yet to revoke one of root's keys, and fails.

@@ -19,6 +19,10 @@ find_recorded_steps() {
         recorded_steps="$recorded_steps $undo_name"
         if ! is_word "$undo_name" "$step_names"; then absent_steps="$absent_steps $undo_name"; fi
     done
+    # A revoked root key can return at any time.
+    if ! is_word root-keys "$step_names$absent_steps" && [ -n "$(list_former_root_keys 2>/dev/null)" ]; then
+        absent_steps="$absent_steps root-keys"
+    fi
     step_names=$step_names$absent_steps
 }
 

@@ -296,6 +296,8 @@ function add_deleted_import(name) {
         print "record key", substr(name, 1, RSTART - 1), substr(name, RSTART + 1)
     } else if (name ~ /^firewall\/(node\/[^\/]*\/)?option\//) {
         print "record firewall-option", substr(name, 10)
+    } else if (sub(/^firewall\/members\//, "", name)) {
+        print "record firewall-members ipset/" name
     } else if (sub(/^firewall\//, "", name)) {
         print "record firewall", name
         print "record firewall-found", name

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='afd919583612647816dbf1c9b97ec66de164afd34a6afc3d651b3f982a13c30f'
+digest='dd34892b4ef2bedeea944f0dc7d50d2d5ea99f8ca54cda41db100bb26074de8e'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a3f50b1c605f0a50b568b0ae13c53340a45c047437b33817421373600620a499'
+digest='a75074a3ddc3866dbd1508f483906154bbfc6339e1904be5d118816592b8b492'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
