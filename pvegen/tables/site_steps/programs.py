@@ -15,9 +15,10 @@ _SYSTEM_FOLDER = re.compile(r"^(/usr)?/s?bin/")
 _PROGRAM_NAMES = {*known.ALWAYS_READING, *known.WITH_VERSION_OPTION, *known.READING_ARGUMENTS, "awk", "sed"}
 
 _AWK_OPTION = re.compile(r"-[Fv].*|--", re.DOTALL)
-_AWK_STRING = re.compile(r'"(?:[^"\\\n]|\\.)*"')
+# A string, a regular expression where no division is possible, or a line break within a statement.
+_AWK_LITERAL = re.compile(r'"(?:[^"\\\n]|\\.)*"|(?<![^\n(,~!&|{};]) */(?:[^/\\\n]|\\.)*/|(?:[,\\]|&&|\|\|) *\n')
 # POSIX gives awk three ways to act: system(), a redirection of print, and a pipe to getline.
-_AWK_EFFECT = re.compile(r"system\s*\(|print[^;}]*[>|]|\|\s*getline")
+_AWK_EFFECT = re.compile(r"system\s*\(|print[^;}\n]*[>|]|\|\s*getline")
 
 _SED_OPTION = re.compile(r"-[nErsuz]*e?|--quiet|--")
 _SED_ADDRESS = r"(?:\d+|\$\{\w+\}|\$|/(?:[^/\\]|\\.)*/I?)"
@@ -89,7 +90,7 @@ def _skip_arguments(words: Sequence[str], pattern: str) -> Sequence[str]:
 def _is_reading_awk_argument(word: str) -> bool:
     if word.startswith("-"):
         return _AWK_OPTION.fullmatch(word) is not None
-    return _AWK_EFFECT.search(_AWK_STRING.sub('""', word)) is None
+    return _AWK_EFFECT.search(_AWK_LITERAL.sub(" ", word)) is None
 
 
 def _is_reading_sed_command(arguments: Sequence[str]) -> bool:

@@ -20,7 +20,7 @@ _PROGRAMS = """
 arch base64 basename cat cksum cmp column comm cut df diff dirname dpkg-query du expr findmnt fold free getconf getent
 getfacl grep groups head id ifquery join jq ls lsattr lsblk lscpu lsmod lspci lsusb lvs md5sum modinfo mountpoint nl
 nproc numfmt od paste pgrep pidof ping printenv ps pveversion pvs readlink realpath rev seq sha1sum sha256sum sha512sum
-sleep stat systemd-detect-virt systemd-escape tac tail tr uname uptime vgs wc which whoami xzcat zcat zgrep zstdcat
+sleep stat systemd-detect-virt systemd-escape tac tail tr uname uptime vgs wc which whoami xzcat zcat zgrep
 """
 ALWAYS_READING = frozenset((_SHELL_COMMANDS + _PROGRAMS).split())
 
