@@ -5,14 +5,8 @@
 withhold_passwords() {
     # shellcheck disable=SC2016 # for perl
     PATTERNS=$password_patterns perl -e '
-        my ($no_password, @form_lines) = split /\n/, $ENV{PATTERNS};
+        my ($no_password, $random, @form_lines) = split /\n/, $ENV{PATTERNS};
         my @forms = map { my ($length, $pattern) = split / /, $_, 2; [$length, qr/$pattern/iu] } @form_lines;
-
-        sub is_random {
-            my ($value, $length) = @_;
-            return 0 if $value =~ /=.*[^=]|^pam_/;
-            return length($value) >= $length && $value =~ /\d/u && $value =~ /[[:alpha:]]/u;
-        }
 
         sub has_password {
             my ($line) = @_;
@@ -24,7 +18,7 @@ withhold_passwords() {
                     my ($value, $start) = ($+{value}, $-[0]);
                     next if $value =~ /^(?:$no_password)/iu;
                     next if substr($line, 0, $start) =~ /\$\{?\w*$/u;
-                    return 1 if !$length || is_random($value, $length);
+                    return 1 if !$length || length($value) >= $length && $value =~ /^$random/u;
                 }
             }
             return 0;

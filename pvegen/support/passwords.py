@@ -1,7 +1,7 @@
 """Finds literal passwords and tokens in configuration files, scripts and notes.
 
 This is a heuristic: a password is recognized by the text in front of it. Where that text can also be prose or code, the
-value must be random-looking too, which means that it mixes letters and digits.
+value must be random-looking too. password_forms.py has the patterns.
 """
 
 from __future__ import annotations
@@ -11,62 +11,9 @@ from collections.abc import Collection, Iterator
 from functools import cache
 from typing import Any, NamedTuple
 
+from pvegen.support.password_forms import FORMS, HINT, NO_PASSWORD, RANDOM, TOKEN_LENGTH
+
 MASK = "***"
-
-# The endings of a setting's name, as in `db_password` or `bindpw`.
-_NOT_NGINX = r"(?<!proxy)(?<!cgi)(?<!wsgi)(?<!grpc)(?<!cached)"
-_PASSWORD = rf"(?:password|passphrase|passwort|kennwort|пароль|(?:require|{_NOT_NGINX}[_-])pass|(?:bind|root|[_-])pw)"
-_SHORT_NAME = r"(?:(?<!/)(?<!no)passwd|pwd|(?<![a-z])pass|secret|secret[_-]?(?:access[_-]?)?key|(?<![a-z])psk)"
-_NOT_NSSWITCH = r"(?!^(?-i:passwd:))"
-_TOKEN = r"(?:token|api[_-]?key)"
-# Every text with a password has one of these, which spares most texts the other patterns.
-_HINT = r"(?i)pass|pw|kennwort|пароль|secret|psk|token|api.?key|authorization|monitor|://.{1,700}@|-u(?:ser)? |\]:"
-
-_QUOTED = r"""(?P<quote>["'])(?P<value>(?!\s)(?:(?!(?P=quote)).){1,500})(?P=quote)"""
-_WORD = r"""["']?(?P<value>[^\s"']{1,500}+)"""
-_ASSIGNED = r"""["']?\]?[ \t]{0,40}(?::=|=>|=(?![=~]))[ \t]{0,40}"""
-_COLON = r"""["']?[ \t]{0,40}:(?![:=])[ \t]{0,40}"""
-_LINE_END = r"""["']?[,;}]?\s{0,40}(?:#|$)"""
-
-
-class _Form(NamedTuple):
-    """A way to write a password. `random_length` is the length from which a random-looking value counts; 0 is any."""
-
-    pattern: str
-    random_length: int = 0
-
-
-_FORMS = (
-    _Form(rf"{_PASSWORD}(?:{_ASSIGNED}|{_COLON}){_QUOTED}"),
-    _Form(rf"""{_SHORT_NAME}(?:{_ASSIGNED}|{_COLON})["']{_WORD}["']"""),
-    _Form(rf"""(?:{_PASSWORD}|{_SHORT_NAME}){_ASSIGNED}(?P<value>[^\s"']{{1,500}})"""),
-    _Form(rf"{_NOT_NSSWITCH}(?:{_PASSWORD}|{_SHORT_NAME}){_COLON}{_WORD}{_LINE_END}"),
-    _Form(rf"(?:{_PASSWORD}|{_SHORT_NAME}){_COLON}{_WORD}", random_length=6),
-    _Form(rf"^\s{{0,40}}(?-i:[a-z_-]{{0,40}}{_PASSWORD})[ \t]{{1,40}}{_WORD}{_LINE_END}"),
-    _Form(rf"(?<!\w){_PASSWORD}(?: is| [^:=]{{1,40}}:)?[ \t]{{1,40}}{_WORD}", random_length=6),
-    _Form(rf"--[a-z-]{{0,20}}password[ \t]{{1,40}}(?!-){_WORD}"),
-    _Form(rf"{_TOKEN}(?:{_ASSIGNED}|{_COLON}){_WORD}", random_length=12),
-    _Form(rf"authorization{_COLON}[\"']?(?:bearer|basic|token) {_WORD}", random_length=12),
-    _Form(r"<[a-z_-]{0,20}password>(?P<value>[^<\s]{1,500})</"),
-    _Form(r"""://[^\s/:@"']{0,200}:(?P<value>\{\{[^}]{1,80}\}\}|[^\s/@"']{1,500})@"""),
-    # Commands, upsmon.conf of NUT, and the sasl_passwd of Postfix.
-    _Form(rf"sshpass -p ?{_WORD}"),
-    _Form(r"""\b(?:curl|wget)\b.{0,200}? (?:-u|--user) ["']?[^\s:]{1,100}:(?P<value>[^\s"']{1,500})"""),
-    _Form(r""" ["']?[\w.-]{1,40}:(?P<value>[^\s"']{1,500})["']? ?\| ?chpasswd(?! -e)"""),
-    _Form(rf"^(?-i:MONITOR)\s+\S+\s+[0-9]+\s+\S+\s+{_WORD}"),
-    _Form(rf"^\[[\w.-]+\]:[0-9]+\s+(?!smtp:|relay:)[^\s:]+:{_WORD}$"),
-)
-
-# Values that are no password: they stand for one, say where it is, or switch something on or off.
-_NO_PASSWORD = "|".join(
-    (
-        r"\\?\$[\w{(@*]|`|%[\w({]|\{[{%]|\{\w*\}|<|@\w+@|\\[0-9]",  # variables and placeholders
-        r"\.?\*|[0-9]?>|[\[(]|[\w.]+[(\[]|\w+\.\w*(?:password|secret|token)\W*$",  # patterns and code
-        r"[.~]{0,2}/|(?:https?|file|env|exec|hash|unix):",
-        r"(?:yes|no|true|false|on|off|none|null|nil|all|ask|prompt|required|optional|enabled|disabled|[01x])\W*$",
-        r"\W+$",
-    )
-)
 # "{{ name }}" in a template, and "$site_name" in a site's step.
 _REFERENCE = r"\{\{\s*(?P<name>\w+)\s*\}\}|\$\{?site_(?P<variable>\w+)"
 
@@ -80,24 +27,25 @@ class Password(NamedTuple):
 
 
 def find_passwords(text: str, harmless: Collection[str] = ()) -> list[Password]:
-    """Return the passwords of a text in their order, except the values that are known to be `harmless`."""
+    """Return the passwords of a text in their order, except the values and lines that are `harmless`."""
     found: dict[int, Password] = {}
     for place, random_length in _list_candidates(text):
         value = text[place.start : place.end]
-        if re.match(_NO_PASSWORD, value, re.IGNORECASE) or not _is_random(value, random_length):
+        if re.match(NO_PASSWORD, value, re.IGNORECASE) or not _is_random(value, random_length):
             continue
-        if not any(_is_value_at(text, place.start, known) for known in harmless):
+        if not _is_declared(text, place, harmless):
             found.setdefault(place.start, place)
     return sorted(found.values())
 
 
-def find_password_references(text: str) -> set[str]:
-    """Return the names of the values that a template or a site's step uses in the place of a password."""
-    names = set()
-    for place, _ in _list_candidates(text):
+def find_password_references(text: str) -> set[tuple[str, str]]:
+    """Return each value's name that a template or a site's step uses as a "password" or "token", with that word."""
+    references = set()
+    for place, random_length in _list_candidates(text):
         if reference := re.compile(_REFERENCE).match(text, place.start):
-            names.add(reference["name"] or reference["variable"])
-    return names
+            kind = "token" if random_length >= TOKEN_LENGTH else "password"
+            references.add((reference["name"] or reference["variable"], kind))
+    return references
 
 
 def mask_passwords(text: str, harmless: Collection[str] = ()) -> str:
@@ -124,13 +72,13 @@ def mask_setting(name: str, value: Any) -> Any:
 
 def format_patterns_for_perl() -> str:
     """Return the patterns in ASCII, one on a line, for withhold_passwords in probe/notes.sh."""
-    lines = [_NO_PASSWORD, *(f"{form.random_length} {form.pattern}" for form in _FORMS)]
+    lines = [NO_PASSWORD, RANDOM, *(f"{form.random_length} {form.pattern}" for form in FORMS)]
     return re.sub(r"[^\0-\x7f]", lambda found: f"\\x{{{ord(found[0]):x}}}", "\n".join(lines))
 
 
 def _list_candidates(text: str) -> Iterator[tuple[Password, int]]:
     """Yield each value in the place of a password, with the `random_length` that it needs."""
-    if not re.search(_HINT, text):
+    if not re.search(HINT, text):
         return
     offset = 0
     for number, line in enumerate(text.split("\n"), start=1):
@@ -140,7 +88,7 @@ def _list_candidates(text: str) -> Iterator[tuple[Password, int]]:
 
 
 def _list_candidates_in_line(line: str) -> Iterator[tuple[int, int, int]]:
-    if not re.search(_HINT, line):
+    if not re.search(HINT, line):
         return
     # The comments of a packaged file have examples, such as "# password = mypass".
     least_length = 8 if line.lstrip().startswith(("#", ";", "//")) else 0
@@ -155,15 +103,25 @@ def _list_candidates_in_line(line: str) -> Iterator[tuple[int, int, int]]:
 
 @cache
 def _compile_forms() -> list[tuple[re.Pattern[str], int]]:
-    return [(re.compile(form.pattern, re.IGNORECASE), form.random_length) for form in _FORMS]
+    return [(re.compile(form.pattern, re.IGNORECASE), form.random_length) for form in FORMS]
 
 
 def _is_random(value: str, length: int) -> bool:
-    if length == 0:
-        return True
-    if re.search(r"=.|^pam_", value.rstrip("=")):  # another option, or a module of PAM
+    return length == 0 or (len(value) >= length and re.match(RANDOM, value) is not None)
+
+
+def _is_declared(text: str, place: Password, harmless: Collection[str]) -> bool:
+    """Return whether `harmless` has the value, or its line. A setting's name in front of the line does not count."""
+    if not harmless:
         return False
-    return len(value) >= length and any(map(str.isdigit, value)) and any(map(str.isalpha, value))
+    line_end = text.find("\n", place.start)
+    before = text[text.rfind("\n", 0, place.start) + 1 : place.start]
+    rest = text[place.start : line_end if line_end >= 0 else None].rstrip()
+    for known in harmless:
+        is_line = len(known.strip()) >= len(rest) and f" {before.lstrip()}{rest}".endswith(f" {known.strip()}")
+        if is_line or _is_value_at(text, place.start, known):
+            return True
+    return False
 
 
 def _is_value_at(text: str, start: int, value: str) -> bool:

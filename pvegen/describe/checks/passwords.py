@@ -50,18 +50,21 @@ def check_passwords(context: CheckContext) -> None:
 def find_texts_with_passwords(description: Description, harmless: Collection[str]) -> list[tuple[Text, list[int]]]:
     """Return each text that has a password, with the numbers of those lines."""
     texts = list(list_texts(description))
-    references = {name for text in texts for name in find_password_references(text.lead + text.text)}
+    references = {found for text in texts for found in find_password_references(text.lead + text.text)}
 
     found = []
     for text in texts:
-        is_referenced = text.path[-2:-1] == ("values",) and text.path[-1] in references
-        if is_referenced:
-            text = text._replace(lead="password = ")
-        passwords = find_passwords(text.lead + text.text, harmless)
-        lines = sorted({password.line for password in passwords if password.start >= len(text.lead)})
+        leads = [text.lead]
+        if text.path[-2:-1] == ("values",):
+            leads += [f"{kind} = " for name, kind in references if name == text.path[-1]]
+        lines = {number for lead in leads for number in _list_password_lines(lead, text.text, harmless)}
         if lines:
-            found.append((text, lines))
+            found.append((text, sorted(lines)))
     return found
+
+
+def _list_password_lines(lead: str, text: str, harmless: Collection[str]) -> list[int]:
+    return [password.line for password in find_passwords(lead + text, harmless) if password.start >= len(lead)]
 
 
 def list_texts(table: Table, path: Path = ()) -> Iterator[Text]:

@@ -104,7 +104,7 @@ class Cluster(Table):
     )
     harmless_values: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.ANY_TEXT),
-        "Values that look like a password in a text of the description, but that everybody may know.",
+        "Values that look like a password in a text of the description, but that everybody may know, or their lines.",
         applied_to="no script; only the check for passwords",
         example='["changeme"]',
         default=(),

@@ -11,7 +11,7 @@ from urllib.parse import quote
 
 import pytest
 from helpers.awk_support import AWKS, get_awk_command
-from helpers.password_samples import CERTAIN, HARMLESS, SECRET, UNCERTAIN
+from helpers.password_samples import CERTAIN, HARMLESS, NAMED, SECRET, SHAPED, UNCERTAIN
 from helpers.planted_markers import build_planted_files, find_planted
 from helpers.pull_support import make_snapshot, make_view
 
@@ -196,7 +196,8 @@ def make_files_with_notes(note: str) -> dict[str, str]:
 
 @pytest.mark.not_quick
 def test_the_probe_withholds_exactly_the_notes_in_which_pvegen_finds_a_password(tmp_path: Path) -> None:
-    notes = [form.format(value) for form in CERTAIN + UNCERTAIN for value in (SECRET, "harbour")] + HARMLESS
+    notes = [form.format(value) for form in CERTAIN + UNCERTAIN + NAMED for value in (SECRET, "harbour")]
+    notes += [*HARMLESS, *SHAPED, "password = (q7Lw2^Zr9", "token = VqHrbLkxTzWp"]
     groups = "".join(f"group:g::{quote(note)}:\n" for note in notes)
     facts = run_probe(tmp_path, {"user.cfg": groups}).splitlines()
     withheld = [note for note, fact in zip(notes, facts, strict=True) if quote(note) not in fact]

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.awk_support import AWKS
+from helpers.password_samples import CEPH_KEYS, CERTAIN, NAMED, NAMES, SHAPED, UNCERTAIN
 from helpers.runtime_support import run_runtime
 
 SECRET = "hunter2"
@@ -98,6 +99,21 @@ def test_only_harmless_parts_of_a_nodes_lines_are_shown(awk: str) -> None:
     assert output.splitlines() == [f"-{shown}" for _, _, shown in cases]
 
 
+def test_the_samples_of_the_build_have_each_name_that_the_filter_knows() -> None:
+    program = (workstation.ROOT / "snippets/secrets/text.awk").read_text()
+    pattern = "".join(re.findall(r'SecretName = (?:SecretName )?"(.*)"', program))
+    words = re.findall("[a-z]{3,}", pattern)
+    assert words and [word for word in words if not any(name.startswith(word) for name in NAMES)] == []
+
+
+def test_the_filter_hides_the_samples_that_the_build_refuses() -> None:
+    named = "\n".join(form.format(SECRET) for form in NAMED)
+    assert SECRET not in run(pipe(named, "hide_secrets text"))
+    lines = [*(form.format(SECRET) for form in CERTAIN + UNCERTAIN + NAMED), *SHAPED]
+    shown = run(pipe("\n".join(f"-{line}" for line in lines), "hide_secrets diff /etc/site.conf"))
+    assert [secret for secret in (SECRET, *SHAPED) if secret in shown] == []
+
+
 def test_a_line_stays_hidden_when_it_is_moved_or_disabled() -> None:
     hook = f"\tpost-up login {SECRET}"
     output = run(
@@ -132,7 +148,6 @@ def test_free_text_is_hidden_without_misleading(text: str, shown: str) -> None:
     assert run(pipe(text, "hide_secrets text")) == f"{shown}\n"
 
 
-CEPH_KEYS = ["AQBm7Xtn3kQ2LRAAc9Yw0pZr5uHd8sVe1fTgNw==", "AgAA8VNlAAAAACAA" + "Zq7+a/k" * 6 + "A="]
 # Each message has a place for its secret.
 PROGRAM_MESSAGES = [
     *(("auth: [client.admin] type=key val={}: Malformed input", key) for key in CEPH_KEYS),
@@ -250,7 +265,7 @@ def test_ordinary_output_starts_no_process() -> None:
 
 @pytest.mark.not_quick
 def test_text_that_skips_the_filter_would_not_be_changed_by_it() -> None:
-    names = "passwd PASSWORD passphrase pwd psk secret token bearer community headers apikey key pass pin1".split()  # noqa: SIM905
+    names = [*NAMES, "PASSWORD", "pin1"]
     texts = [form.format(name) for name in names for form in ("{}=x", "a --{} x", "-{} x", "{}: x", "{}:\t'x: y'")]
     texts += [form.format(secret) for form, secret in PROGRAM_MESSAGES]
     texts += ["--user=a:b", "--user a:b", *generate_texts(1, 2000, [piece for piece in PIECES if piece != "\n"])]

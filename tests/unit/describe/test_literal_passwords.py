@@ -37,6 +37,7 @@ TABLES = {
     "command": FILE + f'content = "x\\n"\nrun = ["tool", "--password", "{SECRET}"]\n',
     "named value": f'[values]\ndb_password = "{SECRET}"\n',
     "used value": f'[values]\nword = "{SECRET}"\n' + FILE + 'template = true\ncontent = "password = {{ word }}\\n"\n',
+    "used key": f'[values]\nword = "{SECRET}"\n' + FILE + 'template = true\ncontent = "key = {{ word }}\\n"\n',
     "script": STEP + 'script = "secret.sh"\n',
     "value of a step": STEP + f'script = "uses.sh"\nvalues = {{ word = "{SECRET}" }}\n',
     "comment": table("[[group]]", name="ops", comment=f"password: {SECRET}"),
@@ -70,6 +71,19 @@ def test_password_is_an_error_that_no_report_repeats(tables: str, tmp_path: Path
 def test_value_can_be_declared_harmless(tables: str, tmp_path: Path) -> None:
     loaded = load_description(write_site(tmp_path, declare_harmless(HEAD) + tables))
     assert "PVE177" not in [diagnostic.code for diagnostic in loaded.diagnostics]
+
+
+def test_plain_value_in_the_place_of_a_token_passes() -> None:
+    tables = '[values]\nword = "backup"\n' + FILE + 'template = true\ncontent = "tool --token {{ word }}\\n"\n'
+    assert load_description_text("", HEAD + tables).diagnostics == []
+
+
+def test_line_or_argument_can_be_declared_harmless() -> None:
+    header = f"X-Auth-Key: {SECRET}"
+    tables = table("[[file]]", path="/etc/site.conf", content=f"  {header}\n", run=["curl", "-H", header])
+    head = HEAD.replace("[cluster]\n", f'[cluster]\nharmless_values = ["{header}"]\n')
+    assert [diagnostic.code for diagnostic in load_description_text("", HEAD + tables).diagnostics] == ["PVE177"] * 2
+    assert load_description_text("", head + tables).diagnostics == []
 
 
 def test_harmless_value_excuses_no_other() -> None:
