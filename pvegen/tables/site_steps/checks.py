@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.shell_outline import Command, Outline, Unbalanced, outline_script
@@ -75,7 +75,7 @@ def _report_faults(context: CheckContext, path: Path, step: SiteStep, faults: li
         own = [fault for fault in faults if fault.error_name == error_name]
         places = list(dict.fromkeys(map(_format_place, own)))
         shown = places if len(places) <= _MOST_PLACES else [*places[:_MOST_PLACES], "..."]
-        facts: dict[str, object] = {"value": step.script.path, "found": shown}
+        facts: dict[str, Any] = {"value": step.script.path, "found": shown}
         if error_name == _UNKNOWN_COMMAND:
             facts["declaration"] = _offer_declaration(step, own[:_MOST_PLACES])
         context.report(error_name, (*path, "script"), **facts)

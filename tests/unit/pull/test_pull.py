@@ -15,7 +15,7 @@ from helpers.import_facts_support import extend_facts
 from helpers.pull_support import HEAD, list_facts, make_many_changes, make_snapshot, make_view, pull_file
 from helpers.workstation import ROOT, read_tree
 
-from pvegen.bundle.file import write_atomically
+from pvegen.bundle.file import rewrite_atomically
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import MapOf
 from pvegen.document.positions import parse_syntax_tree
@@ -558,13 +558,13 @@ def test_all_files_are_written_or_none(tmp_path: Path, monkeypatch: pytest.Monke
     (tmp_path / "shared.toml").chmod(0o600)
     (tmp_path / "link.toml").symlink_to("shared.toml")
     description, before = files.DescriptionFiles(tmp_path / "cluster.toml"), read_tree(tmp_path)
-    edited, write = {name: f"{text}# new\n" for name, text in description.texts.items()}, write_atomically
+    edited, write = {name: f"{text}# new\n" for name, text in description.texts.items()}, rewrite_atomically
 
-    def fail_for_second_file(path: Path, data: bytes, mode: int) -> None:
-        write(path / "blocked" if path.name == "shared.toml" else path, data, mode)
+    def fail_for_second_file(path: Path, data: bytes) -> None:
+        write(path / "blocked" if path.name == "cluster.toml" else path, data)
 
     with monkeypatch.context() as patch, pytest.raises(UserError):
-        patch.setattr(files, "write_atomically", fail_for_second_file)
+        patch.setattr(files, "rewrite_atomically", fail_for_second_file)
         description.write(edited)
     assert read_tree(tmp_path) == before
     description.write(edited)
