@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='20890b7bed3eedb9cda9031635162ee0abc23397561e30bb1af4925408938006'
+digest='e53c2123294fb63743861f1b3d95aa2caf7718469c84718a8c63147fddaef2b7'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -173,8 +173,8 @@ step_time() {
     want_file /etc/timezone <<'END' # ensures that the file has exactly this content
 Europe/Moscow
 END
-    # If an earlier script made this node a time server, removes those settings and runs "systemctl restart".
-    want_no_time_serving chronyd /etc/chrony.conf
+    # Takes the lines of an earlier [time] out of the time service's file, if a plan confirms that.
+    undo_time_servers
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
     # Also runs "systemctl mask" for systemd-timesyncd, unless it is chosen.
@@ -7844,7 +7844,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 34b821f1cf19f830927120e0bd196b91bbca01212d07146ff08c042de235596a
+# RUNTIME 0.16.0 etcnet 3f23f3c703ed39c34e354f6af0701aa9a38f54ee5f9e6ba44daac35b792dbfe2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7852,7 +7852,7 @@ list_replication_targets() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 5634bb13c16dfb77ab3d34690b3e51cabf128f7a74a693170dd689276d685078
+# HANDS e3e06f8fd38f87c3a794e7c1546e21ff8d9a36452a6cb722c001c59b371bc60f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -8688,6 +8688,14 @@ record_revoked_sudo() {
     rm -f "$state_dir/sudo/$1.granted"
 }
 
+# --- State-changing functions for undoing the step "acme-ca"
+
+# distrust_ca NAME PATH COMMAND: removes the file, and updates the trust store. The record stays until that succeeds.
+distrust_ca() {
+    record_node_removal "$2"
+    restore_original "$2" && run "$1" "$3" && forget_path "$2"
+}
+
 # --- Retiring a bundle signer
 
 # retire_bundle_signer FINGERPRINT: removes the key from the signers.
@@ -8738,6 +8746,30 @@ remove_access() {
     else
         record_node_removals "$step $unlisted_item"
     fi
+}
+
+# --- State-changing functions for undoing the command of a [[file]]
+
+# repeat_file_command PATH COMMAND SERVICE: runs the command, which as_typed has quoted, and forgets it if it succeeds.
+# Its output may quote a secret. A failure does not stop the run, whose later steps may revoke access.
+repeat_file_command() {
+    mark_pending "$3"
+    guard_site_code
+    empty_source=''
+    # These programs fail without their file, and make an empty table from an empty one.
+    if is_postfix_table_command "$2" && ! is_there "$1"; then
+        empty_source=$1
+        (umask 077 && set -C && true >"$1") 2>/dev/null || empty_source=''
+    fi
+    if run "$1" /bin/sh -c "exec timeout --foreground -k 10 600 $2 >/dev/null 2>&1"; then
+        forget_entry "$1|run"
+    else
+        failed --fault "files.command_failed|path=$1" "the command for $1 failed, or took more than ten minutes" \
+            help "To see its output: $2. The next plan repeats it. To dismiss it, add \"run$1\" to except in [exclusive]."
+        differs_how=''
+    fi
+    if [ -n "$empty_source" ]; then rm -f "$empty_source"; fi
+    guard_conditions
 }
 
 # --- State-changing functions for single lines of a file
@@ -9265,6 +9297,11 @@ note_running_kernel() {
             add_kernel_note "module $noted_module $(get_module_settings "$noted_module")"
         fi
     done
+}
+
+# note_kept_parameter WORD: notes that the deletion of this parameter needs no reboot.
+note_kept_parameter() {
+    add_kernel_note "kept $1"
 }
 
 # add_kernel_note LINE: appends a line to the notes on the running kernel, which a reboot removes.
@@ -9803,6 +9840,11 @@ roll_back_network() {
     if [ -n "$resolver" ]; then cp -a "$resolver" "$switch/resolv.first" || cannot_write "$switch"; fi
     switch_over || return 1
     changed 'running network' 'restored'
+}
+
+# remove_time_servers PATH CONTENT: writes the file of the time service without our lines.
+remove_time_servers() {
+    write_file "$1" "$2" '' edited
 }
 
 # --- Changing node options
@@ -12455,6 +12497,7 @@ with_commands_allowed() {
 #   key       the SSH key with this fingerprint will be able to log in
 #   file      a described file will be at this path
 #   change    the described file at this path will change
+#   original  the undo will restore the original of this path, or remove it
 #   content   check has reported a new content for this path
 #   unit      check has reported a new file for it in /etc/systemd/system
 #   dataset   this ZFS pool or dataset will be created
@@ -12588,7 +12631,7 @@ stop_watching_queries() {
 # The store is $state_dir. Each line of its lists starts with the step that has made the change. $undo_steps are the
 # steps that revert such a change when it leaves the description.
 
-undo_steps='units sysctl kernel files bundle password-login root-keys accounts node-options install repositories apt-files'
+undo_steps='acme-ca units sysctl kernel files bundle password-login root-keys accounts node-options install repositories apt-files'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.
@@ -13594,6 +13637,23 @@ undo_entries() {
     done
 }
 
+# request_undo NAME TASK --fault ID TEXT: returns whether this run may make or list an undo that needs consent.
+request_undo() {
+    if is_checking || [ "$call" = rollback ]; then return 0; fi
+    request_consent "$@" help "Confirm it with: sh $again apply --ask. To dismiss it, add \"$1\" to except in [exclusive]."
+}
+
+# is_undo_declined NAME: returns whether the description keeps what this removal would undo.
+is_undo_declined() {
+    printf '%s\n' "${declined_undos:-}" | (
+        while read -r declined_undo; do
+            # shellcheck disable=SC2254 # it is a pattern
+            case $1 in $declined_undo) exit 0 ;; esac
+        done
+        exit 1
+    )
+}
+
 # undo_paths [KEPT-PATH...]: restores each other path that the step has written. The step must then settle the services.
 undo_paths() {
     gone_paths=$(list_gone_paths "$@") || stop_for_records
@@ -13630,6 +13690,7 @@ request_original() {
         if ! is_there "$state_dir/first$1"; then need_unused_unit_file "$1"; fi
         remember_restored_candidate "$1"
     else
+        provide original "$1"
         touched="$touched $2" undo_how='remove: no longer described'
         if is_there "$state_dir/first$1"; then undo_how='restore the original: no longer described'; else undo_units_of_file "$1"; fi
         differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" "$undo_how" "$(print_restore_diff "$1")" restore_path "$1" "$2"
@@ -14528,6 +14589,33 @@ set_account_field() {
 # print_account_field NAME -s|-c: prints the account's shell or comment.
 print_account_field() {
     if [ "$2" = -s ]; then get_account_field passwd "$1" 7; else get_account_field passwd "$1" 5; fi
+}
+
+# --- Undoing the step "acme-ca". Its files are named pvegen-acme-ACCOUNT.crt.
+
+# undo_acme_ca: removes the CA of each account that is no longer described from the trust store.
+undo_acme_ca() {
+    gone_ca_paths=$(list_gone_paths) || stop_for_records
+    for_each_line undo_acme_ca_path "$gone_ca_paths"
+}
+
+# undo_acme_ca_path 'SERVICE PATH': handles one file as a removal.
+undo_acme_ca_path() {
+    ca_path=${1#* } ca_name=acme-ca/${1##*/pvegen-acme-}
+    ca_name=${ca_name%.crt} ca_task='remove from the trust store: no longer described'
+    if [ "$phase" != want ] || [ -d "$ca_path" ] || is_undo_declined "$ca_name"; then return 0; fi
+    if [ -z "$overwrite" ] && ! is_restored "$ca_path" && ! is_ours "$ca_path"; then
+        report_edited_path "$ca_path" -
+    elif request_undo "$ca_name" "$ca_task" --fault "acme.ca_stays|file=$ca_path" "the system still trusts the CA of $ca_path, whose ACME account is no longer described"; then
+        if is_managed_by_dpkg; then ca_command=update-ca-certificates; else ca_command=update-ca-trust; fi
+        differs "$ca_name" "$ca_task" '' distrust_ca "$ca_name" "$ca_path" "$ca_command"
+    fi
+}
+
+# describe_distrust_ca NAME PATH COMMAND: describes the removal, for a plan.
+describe_distrust_ca() {
+    printf '%s\n' "removal $1" "run rm $2" "run $3"
+    print_effect 3 'the node no longer trusts certificates from this CA; the nodes'\'' present ones may be among them'
 }
 
 # --- Revoking bundle signers. The store's list "bundle-signers" is an allowed signers file of ssh-keygen(1), with lines
@@ -15480,6 +15568,67 @@ describe_remove_access() {
     print_change_difference
 }
 
+# --- Undoing what the command of a [[file]] has produced: it runs again after the file is restored or removed.
+
+# undo_other_commands KEPT-KEY...: undoes the commands of the files that are not among these keys.
+undo_other_commands() {
+    described_file_keys=$*
+    undo_entries undo_command_entry "$@"
+}
+
+# undo_command_entry KEY DATA: undoes one entry of a command. It stays while its file is described, even without "run".
+undo_command_entry() {
+    commanded_file=${1%'|'*}
+    if is_word "$commanded_file" "$described_file_keys"; then return 1; fi
+    if is_word "$commanded_file|lines" "$described_file_keys"; then return 1; fi
+    case $1 in
+        *'|run') undo_file_command "$commanded_file" "$2" ;;
+        *'|'*) ! has_entry "$commanded_file|run" ;;
+        *) return 1 ;; # a directory whose undo has failed
+    esac
+}
+
+# undo_file_command PATH COMMAND: handles the command as a removal. Returns whether its entry is no longer needed.
+undo_file_command() {
+    if [ "$call" = rollback ] || is_undo_declined "run$1"; then
+        note "also: ""the undo does not remove or update what this command has produced from $1: $2"
+    elif has_path_record "$1" && ! will_provide original "$1"; then
+        return 1 # the file is kept, and has been reported
+    elif ! can_repeat_command "$1" "$2"; then
+        note_warning "$1 is no longer described. Its command is not run again, because it names that file or its program is gone. Remove manually what it has produced: $2"
+    else
+        repeat_task="run again, because the file is no longer described: $2"
+        request_undo "run$1" "$repeat_task" --fault "files.products|path=$1|command=$2" "$1 is no longer described, but this command has not succeeded since: $2" || return 1
+        command_service=$(read_entry "$1|reload")
+        touched="$touched $command_service"
+        differs "run$1" "$repeat_task" '' repeat_file_command "$1" "$2" "${command_service:--}"
+        ! has_entry "$1|run"
+    fi
+}
+
+# can_repeat_command PATH COMMAND: returns whether its program still exists, and does not need a file that is removed.
+can_repeat_command() {
+    repeated_program=${2%% *}
+    command -v "$repeated_program" >/dev/null || return 1
+    if is_postfix_table_command "$2"; then return 0; fi
+    if will_provide original "$1"; then restored_file=$state_dir/first$1; else restored_file=$1; fi
+    if is_there "$restored_file"; then return 0; fi
+    # A command may name the file without its directory, and a unit without its suffix.
+    file_name=${1##*/}
+    case " $2 " in *[!A-Za-z0-9_.-]"$file_name"[!A-Za-z0-9_./-]* | *" ${file_name%.service} "*) return 1 ;; esac
+}
+
+# is_postfix_table_command COMMAND: returns whether it replaces a table of Postfix by the content of a file.
+is_postfix_table_command() {
+    case /${1%% *} in */postmap | */postalias) ;; *) return 1 ;; esac
+}
+
+# describe_repeat_file_command PATH COMMAND SERVICE: describes the removal, for a plan.
+describe_repeat_file_command() {
+    printf '%s\n' "removal run$1" "run $2"
+    print_effect 4 "$repeat_task"
+}
+
 # --- Single lines of a file. Setting and restoring them is one edit: FUNCTION prints the described lines, and "true"
 # stands for none. The store's lines/PATH has "service NAME", followed by the record that lines.awk explains.
 # Twins are identical lines, of which any may be ours. They are never restored.
@@ -16049,6 +16198,7 @@ END
 #   PATH|lines                      single lines of the file are set; a script of 0.6.0 needs this to undo them
 #   PATH|due                        the file has changed or its command has started, and that has yet to succeed
 #   PATH|run COMMAND                this command has run for the file
+#   PATH|reload SERVICE             this service loads what the command produces
 
 # undo_files: undoes all files and directories.
 undo_files() {
@@ -16066,13 +16216,14 @@ undo_other_files() {
     if [ "$step" = files ]; then undo_other_lines "$@"; fi
     undo_entries undo_file_entry "$@"
     undo_paths "$@"
+    undo_other_commands "$@"
 }
 
-# undo_file_entry KEY DATA: undoes one entry of the store.
+# undo_file_entry KEY DATA: undoes one entry of the store. Fails for those of commands, which follow the files.
 undo_file_entry() {
     case $1 in
-        *'|lines' | *'|due') ;;
-        *'|run') set -- "${1%'|'*}" "$2" && note "also: ""the undo does not remove or update what this command has produced from $1: $2" ;;
+        *'|lines') ;;
+        *'|'*) return 1 ;;
         *) undo_directory "$1" "$2" ;;
     esac
 }
@@ -18357,6 +18508,58 @@ describe_update_boot_files() {
     describe_run "$@"
 }
 
+# --- Deleted kernel settings that stay in effect, because somebody else's file has them too. That file is never edited.
+# A setting is "blacklist MODULE", "options MODULE OPTION", "module MODULE" or "parameter WORD".
+
+# warn_of_kept_settings DESCRIBED-SETTING...: names those files. Sets $is_initramfs_current if that is all that changes
+# for modprobe. The files that this run changes, which $candidates lists, do not count.
+warn_of_kept_settings() {
+    is_initramfs_current=''
+    if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
+    kept_settings=$({ printf 'described %s\n' "$@" && list_kernel_settings; } |
+        changed=$line_break$(printf '%s\n' "${candidates:-}" | cut -d '|' -f 1)$line_break awk '
+        { file = $1; setting = substr($0, length($1) + 2); if (setting != "") all[setting] }
+        file == "described" { is_described[setting] = 1; next }
+        file ~ /pvegen[.](conf|cfg)$/ { is_ours[setting] = 1; next }
+        !index(ENVIRON["changed"], "\n" file "\n") { others[setting] = others[setting] file " " setting "\n" }
+        END {
+            for (setting in all) {
+                if (is_ours[setting] == is_described[setting]) continue
+                if (is_ours[setting] && setting in others) printf "%s", others[setting]
+                else if (setting ~ /^(blacklist|options) /) print "rebuild"
+            }
+        }' | sort -u)
+    for_each_line warn_of_kept_setting "$kept_settings"
+}
+
+# warn_of_kept_setting 'PATH SETTING': names the file that keeps one setting in effect. The last line may be "rebuild".
+warn_of_kept_setting() {
+    case $1 in
+        rebuild) is_initramfs_current='' && return 0 ;;
+        *' parameter '*) if is_changing; then note_kept_parameter "${1##* }"; fi ;;
+        *' blacklist '* | *' options '*) is_outdated initramfs || is_initramfs_current=yes ;;
+    esac
+    note_warning "${1%% *} has this deleted setting too, so it stays in effect: ${1#* }. To end it, remove it from that file."
+}
+
+# list_kernel_settings: prints "FILE SETTING" for the settings of all files.
+list_kernel_settings() {
+    read_modprobe_settings | awk '{ print $1, ($3 == "blacklist" ? "blacklist " $2 : "options " $2 " " $3) }'
+    for modules_file in /etc/modules /etc/modules-load.d/*.conf /usr/lib/modules-load.d/*.conf; do
+        if [ "$(readlink "$modules_file")" = ../modules ]; then continue; fi
+        awk '/^[A-Za-z0-9]/ { gsub(/-/, "_"); print FILENAME, "module", $1 }' "$(existing "$modules_file")"
+    done
+    for own_parameter in $(get_described_parameters); do
+        printf '%s parameter %s\n' zz-pvegen.cfg "$own_parameter"
+        for parameter_file in /etc/default/grub /etc/default/grub.d/*.cfg; do
+            if [ "$(get_boot_loader)" = systemd-boot ]; then parameter_file=$state_dir/first/etc/kernel/cmdline; fi
+            sed '/^ *#/d; /^pvegen_parameters=/d' "$(existing "$parameter_file")" | tr " \"'" '\n\n\n' |
+                grep -q -x -F -e "$own_parameter" || continue
+            printf '%s parameter %s\n' "${parameter_file#"$state_dir/first"}" "$own_parameter"
+        done
+    done
+}
+
 # --- Reporting a pending reboot. Packages and a site's steps are "foreign code": they may change the boot files, which
 # are therefore compared before and after them.
 
@@ -18477,6 +18680,12 @@ undo_sysctl_value() {
     elif may_be_reset "$1"; then
         conditionally report_sysctl_undo "$1" "$2"
     fi
+    if [ "$sysctl_found" != "$2" ] || [ "$call" = verify ]; then return 0; fi
+    for sysctl_source in /etc/sysctl.conf /etc/sysctl.d/*.conf /usr/lib/sysctl.d/*.conf; do
+        if [ "$sysctl_source" = /etc/sysctl.d/zz-pvegen.conf ]; then continue; fi
+        has_sysctl_line "$1=$2" "$sysctl_source" || continue
+        note_warning "$sysctl_source has this deleted setting too, so it stays in effect: $1. To end it, remove it from that file."
+    done
 }
 
 # may_be_reset KEY: returns whether the kernel may have overwritten the key when this run changed another one. A key
@@ -18506,8 +18715,14 @@ read_sysctl() {
 # is_set_by_network KEY VALUE: returns whether the network configuration has this setting too, as it has IP forwarding
 # for guests.
 is_set_by_network() {
-    cat /etc/network/interfaces /etc/net/ifaces/*/sysctl.conf 2>/dev/null | sed 's/#.*//; s/ *= */=/' | tr / . |
-        grep -q -w -F -e "$(printf '%s\n' "$1=$2" | tr / .)"
+    has_sysctl_line "$1=$2" /etc/network/interfaces /etc/net/ifaces/*/sysctl.conf
+}
+
+# has_sysctl_line KEY=VALUE FILE...: returns whether one of the files has this setting outside a comment.
+has_sysctl_line() {
+    sysctl_line=$(printf '%s\n' "$1" | tr / .)
+    shift
+    cat "$@" 2>/dev/null | sed 's/#.*//; s/^ *;.*//; s/ *= */=/' | tr / . | grep -q -w -F -e "$sysctl_line"
 }
 
 # format_sysctl_change OLD NEW: prints both values for a report. Text that is not a number may be a secret.
@@ -18596,6 +18811,7 @@ function print_result(    i, line, changes) {
 # undo_kernel: takes out the described pin, parameters and module settings. Loaded modules stay.
 undo_kernel() {
     undo_kernel_pin
+    warn_of_kept_settings
     begin_kernel_step ''
     on_change boot-entries
     want_no_grub_block
@@ -18643,6 +18859,10 @@ merge_kernel_cmdline() {
 # finish_kernel_step PARAMETERS: updates the boot files, and reports a pending reboot.
 finish_kernel_step() {
     if [ "$phase" != want ]; then return 0; fi
+    if [ -n "${is_initramfs_current:-}" ]; then
+        touched=$(list_missing_words "$touched" initramfs | paste -s -d ' ' -)
+        forget_pending initramfs
+    fi
     want_current_boot_files "$1"
     # A file without our parameters leaves the store, but only after the boot entries have been updated.
     if ! is_changing || ! is_outdated boot-entries; then
@@ -23584,6 +23804,37 @@ locate_site_directive() {
     list_chrony_directives "$1" | awk -v directive="$2" '$3 == "site" && $4 == directive { print $1 ":" $2 }'
 }
 
+# --- Undoing a deleted [time]. That may take away the only working server of an isolated site, so it is a removal.
+
+# undo_time_servers: takes our lines out of each file that the step has written. want_time_service restarts the unit.
+undo_time_servers() {
+    if [ "$phase" != want ]; then return 0; fi
+    time_paths=$(list_gone_paths) || stop_for_records
+    for_each_line undo_time_file "$time_paths"
+}
+
+# undo_time_file 'UNIT PATH': removes our blocks from the file, and enables the lines that we have disabled.
+undo_time_file() {
+    undone_unit=${1%% *} undone_file=${1#* } undo_task='return to the node'\''s own time servers: no longer described'
+    if [ "$undone_unit" = '-' ]; then return 0; fi
+    if ! grep -q -s -e "^# BEGIN pvegen $cluster: time " -e '^#pvegen-' "$undone_file"; then return 0; fi
+    if is_undo_declined time/servers; then return 0; fi
+    request_undo time/servers "$undo_task" --fault "time.servers_stay|path=$undone_file" "[time] has no servers any longer, but $undone_file still has its settings" || return 0
+    undone_content=$(print_without_blocks "$undone_file" 's/^#pvegen-[a-z]* //' && printf x) ||
+        stop "cannot generate the new content of $undone_file; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a'
+    undone_content=${undone_content%x} touched="$touched $undone_unit"
+    undone_lines=$(printf '%s' "$undone_content" | diff_to_input 0 "$undone_file" | hide_secrets diff "$undone_file")
+    on_change "$undone_unit"
+    differs time/servers "$undo_task" "$undone_lines" remove_time_servers "$undone_file" "$undone_content"
+}
+
+# describe_remove_time_servers PATH CONTENT: describes the removal, for a plan.
+describe_remove_time_servers() {
+    echo 'removal time/servers'
+    print_effect 3 "the node returns to its own servers in $1, and stops serving the time; if those are unreachable, its clock has no source"
+    print_change_difference
+}
+
 # --- A major upgrade, during which the nodes have different releases
 
 # is_upgrade_under_way: returns whether update.sh has begun an upgrade, and it is not finished on all nodes. The
@@ -25546,10 +25797,12 @@ list_reboot_reasons() {
         case $boot_note in
             parameters)
                 # The parameters that are no longer described, except those that the kernel does not have anyway.
-                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$(get_described_parameters)")
+                boot_kept="$(get_described_parameters) $(sed -n 's/^kept //p' /run/pvegen/kernel)"
+                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$boot_kept")
                 list_missing_words "$boot_removed" "$(list_missing_words "$boot_removed" "$(cat /proc/cmdline)")"
                 ;;
             updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;
+            kept) ;;
             interrupted) echo /boot ;;
             entry | initramfs) printf '%s\n' "=$boot_note=$boot_subject" ;;
             *)

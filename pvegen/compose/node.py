@@ -17,6 +17,8 @@ from pvegen.compose.network import list_main_nics
 from pvegen.describe.derivation import time_servers
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.pve.removal import UNDO_KINDS
+from pvegen.pve.removal_patterns import can_match_host_kind
 from pvegen.script import Step
 from pvegen.targets import Target
 
@@ -41,10 +43,19 @@ def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
         "machine_id": node.node.machine_id,
         # The checksum of the cluster-wide settings, on which all nodes must agree, and the node that applies them.
         "cluster_build": [compute_cluster_build(view, target), view.nodes[0].name] if view.is_cluster else [],
+        "declined_undos": _list_declined_undos(view),
         "lists_objects": node is view.nodes[0],
         "described_objects": list_described_object_lines(view) if node is view.nodes[0] else [],
     }
     return Step(name="host", snippet="host", values=values)
+
+
+def _list_declined_undos(view: View) -> list[str]:
+    """Return the patterns for the shell function is_undo_declined."""
+    exceptions = view.description.exclusive.exceptions
+    patterns = [pattern for pattern in exceptions if any(can_match_host_kind(pattern, kind) for kind in UNDO_KINDS)]
+    # The renewals of an account fail without its CA, so deleting only the key `ca` keeps it.
+    return patterns + [f"acme-ca/{account.name}" for account in view.description.acme.account]
 
 
 def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
@@ -59,6 +70,7 @@ def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
         "servers": time_servers.list_configured_servers(view),
         "other_servers": {None: "", True: "disable", False: "enable"}[view.description.time.disable_other_servers],
         "chrony_files": _format_chrony_files(view, node),
+        # The built-in snippet does not read these two values, but a site's copy of it may.
         "chrony_unit": chrony_unit,
         "chrony_config": target.time["config"].get(chrony_unit, ""),
         "serving_text": _format_serving_lines(view, node),

@@ -28,7 +28,7 @@ _UNDO_MESSAGES = {
     "units": "undo_service",
     "sysctl": "undo_sysctl",
     **dict.fromkeys(("parameter", "module", "blacklist", "module-option", "kernel-pin"), "undo_kernel"),
-    **dict.fromkeys(("files", "apt-files", "repositories"), "undo_file"),
+    **dict.fromkeys(("files", "apt-files", "repositories", "acme-ca"), "undo_file"),
     "store": "undo_unreadable",
 }
 

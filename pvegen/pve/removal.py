@@ -54,6 +54,13 @@ HOST_KINDS = {
 }
 """The host tables that can be exclusive. They are no objects of Proxmox VE, and their own steps remove them."""
 
+UNDO_KINDS = (
+    RemovalKind(name="run", table="file", prefix="run/", file="", command="", form="PATH"),
+    RemovalKind(name="acme-ca", table="acme", prefix="acme-ca/", file="", command="", form="NAME"),
+    RemovalKind(name="time", table="time", prefix="time/", file="", command="", form="servers"),
+)
+"""The undos on a node that are removals: a deleted file's command, an ACME server's CA, and the time servers."""
+
 MEMBERSHIP = RemovalKind(
     name="member",
     table="group",

@@ -30,11 +30,12 @@ class Fate(StrEnum):
     WIDENED = "widened"  # a backup job without its selection covers all guests
 
 
-DeclaredFate = Literal["undone", "installed", "not-undone", "exclusive", "ends", "stays"]
+DeclaredFate = Literal["undone", "installed", "not-undone", "exclusive", "confirmed", "ends", "stays"]
 """What a table declares for all entries of a key, in a `Deletion`.
 
 - "undone", "installed", "not-undone": see `HOST_ENTRY_FATES`.
 - "exclusive": a plan removes a cluster-wide object.
+- "confirmed": each node undoes it, but only through a confirmed plan.
 - "ends": the feature removes itself when it finds a newer script without it.
 - "stays": the setting stays, and is no longer checked.
 """

@@ -76,9 +76,10 @@ validate_prepared_file() {
     return 1
 }
 
-# mark_command_due PATH: records that the file's command has to run, before the file is changed.
+# mark_command_due PATH: records that the file's command has to run, before the file is changed. That includes a
+# deleted command, which may be described again.
 mark_command_due() {
-    if has_file_command; then record_entry "$1|due"; fi
+    if has_file_command || has_entry "$1|run"; then record_entry "$1|due"; fi
 }
 
 # run_due_command PATH shown|hidden COMMAND...: runs the file's command. It stays due until it has succeeded.
@@ -87,6 +88,8 @@ run_due_command() {
     shift
     record_entry "$commanded_path|due"
     mark_pending "${on_change:--}"
+    forget_entry "$commanded_path|reload"
+    if [ -n "$on_change" ]; then record_entry "$commanded_path|reload" "$on_change"; fi
     forget_entry "$commanded_path|run"
     record_entry "$commanded_path|run" "$typed_command"
     guard_site_code

@@ -4,6 +4,7 @@
       selectors      the existing words that they replace, each given by its name or as an entire word
       files          our files for GRUB and modules; "follow_up" is "boot-entries", "initramfs" or empty
       grub_block     on ALT, the lines that go into the block "kernel" at the end of GRUB's settings
+      settings       all described settings, in the forms of warn_of_kept_settings
       modules        the modules to load
       with_options   the modules that get options; "configured" has these and the blacklisted ones
     on_change names the boot files that must be rebuilt if one of the following files changes. #!}
@@ -19,6 +20,10 @@ step_kernel() {
     # Restores the earlier kernel pin with proxmox-boot-tool, if an earlier description had one.
     undo_kernel_pin
 {% endif %}
+    # Names other files that keep a deleted setting in effect. The described settings are:
+    warn_of_kept_settings{% for setting in settings %} \
+        {{ setting | string }}{% endfor %}
+
     # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them. The first argument
     # lists the modules that get options or are blacklisted.
     begin_kernel_step {{ configured | string }}{% for file in files %} \

@@ -4,6 +4,7 @@
 {!# The notes are these lines:
       parameters WORD...     the described parameters before the first change
       module NAME SETTINGS   the settings of a loaded module before the first change
+      kept WORD              a deleted parameter that another file keeps
       interrupted            an earlier update of the boot files was still pending
       entry CHECKSUM         the default boot entry, before and after each update
       updated, initramfs     the boot entries, or the initramfs, have been rebuilt
@@ -22,6 +23,11 @@ note_running_kernel() {
             add_kernel_note "module $noted_module $(get_module_settings "$noted_module")"
         fi
     done
+}
+
+# note_kept_parameter WORD: notes that the deletion of this parameter needs no reboot.
+note_kept_parameter() {
+    add_kernel_note "kept $1"
 }
 
 # add_kernel_note LINE: appends a line to the notes on the running kernel, which a reboot removes.

@@ -17,6 +17,10 @@ step_host() {
     # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
     need_cluster_build "$cluster_build" {{ cluster_build[1] }}
 {% endif %}
+{% if declined_undos %}
+    # No plan makes the removals that match these names.
+    declined_undos={{ declined_undos | join("\n") | lines }}
+{% endif %}
 {% if lists_objects %}
     # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
     # permissions are recorded in /etc/pve/pvegen-described.

@@ -3,6 +3,7 @@
 # Before a node script changes any, it notes in /run/pvegen/kernel what the running kernel was started with:
 #   parameters WORD...    the described parameters at that time
 #   module NAME SETTINGS  a loaded module, with the output of get_module_settings
+#   kept WORD             a deleted parameter that another file keeps
 #   updated               the boot entries have been written since
 #   interrupted           the node has booted while the boot files were outdated
 #   entry CHECKSUM        the parameters of the default boot entry, before and after each update
@@ -66,10 +67,12 @@ list_reboot_reasons() {
         case $boot_note in
             parameters)
                 # The parameters that are no longer described, except those that the kernel does not have anyway.
-                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$(get_described_parameters)")
+                boot_kept="$(get_described_parameters) $(sed -n 's/^kept //p' /run/pvegen/kernel)"
+                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$boot_kept")
                 list_missing_words "$boot_removed" "$(list_missing_words "$boot_removed" "$(cat /proc/cmdline)")"
                 ;;
             updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;
+            kept) ;;
             interrupted) echo /boot ;;
             entry | initramfs) printf '%s\n' "=$boot_note=$boot_subject" ;;
             *)

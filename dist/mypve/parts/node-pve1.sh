@@ -69,8 +69,8 @@ step_time() {
     want_file /etc/timezone <<'END' # ensures that the file has exactly this content
 Europe/Moscow
 END
-    # If an earlier script made this node a time server, removes those settings and runs "systemctl restart".
-    want_no_time_serving chronyd /etc/chrony.conf
+    # Takes the lines of an earlier [time] out of the time service's file, if a plan confirms that.
+    undo_time_servers
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
     # Also runs "systemctl mask" for systemd-timesyncd, unless it is chosen.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 5634bb13c16dfb77ab3d34690b3e51cabf128f7a74a693170dd689276d685078
+# HANDS e3e06f8fd38f87c3a794e7c1546e21ff8d9a36452a6cb722c001c59b371bc60f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -3,7 +3,7 @@
 # The store is $state_dir. Each line of its lists starts with the step that has made the change. $undo_steps are the
 # steps that revert such a change when it leaves the description.
 
-undo_steps='units sysctl kernel files bundle password-login root-keys accounts node-options install repositories apt-files'
+undo_steps='acme-ca units sysctl kernel files bundle password-login root-keys accounts node-options install repositories apt-files'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.

@@ -101,6 +101,23 @@ undo_entries() {
     done
 }
 
+# request_undo NAME TASK --fault ID TEXT: returns whether this run may make or list an undo that needs consent.
+request_undo() {
+    if is_checking || [ "$call" = rollback ]; then return 0; fi
+    request_consent "$@" help "Confirm it with: sh $again apply --ask. To dismiss it, add \"$1\" to except in [exclusive]."
+}
+
+# is_undo_declined NAME: returns whether the description keeps what this removal would undo.
+is_undo_declined() {
+    printf '%s\n' "${declined_undos:-}" | (
+        while read -r declined_undo; do
+            # shellcheck disable=SC2254 # it is a pattern
+            case $1 in $declined_undo) exit 0 ;; esac
+        done
+        exit 1
+    )
+}
+
 # undo_paths [KEPT-PATH...]: restores each other path that the step has written. The step must then settle the services.
 undo_paths() {
     gone_paths=$(list_gone_paths "$@") || stop_for_records
@@ -137,6 +154,7 @@ request_original() {
         if ! is_there "$state_dir/first$1"; then need_unused_unit_file "$1"; fi
         remember_restored_candidate "$1"
     else
+        provide original "$1"
         touched="$touched $2" undo_how='remove: no longer described'
         if is_there "$state_dir/first$1"; then undo_how='restore the original: no longer described'; else undo_units_of_file "$1"; fi
         differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" "$undo_how" "$(print_restore_diff "$1")" restore_path "$1" "$2"

@@ -18,6 +18,12 @@ undo_sysctl_value() {
     elif may_be_reset "$1"; then
         conditionally report_sysctl_undo "$1" "$2"
     fi
+    if [ "$sysctl_found" != "$2" ] || [ "$call" = verify ]; then return 0; fi
+    for sysctl_source in /etc/sysctl.conf /etc/sysctl.d/*.conf /usr/lib/sysctl.d/*.conf; do
+        if [ "$sysctl_source" = /etc/sysctl.d/zz-pvegen.conf ]; then continue; fi
+        has_sysctl_line "$1=$2" "$sysctl_source" || continue
+        note_warning "$sysctl_source has this deleted setting too, so it stays in effect: $1. To end it, remove it from that file."
+    done
 }
 
 # may_be_reset KEY: returns whether the kernel may have overwritten the key when this run changed another one. A key
@@ -47,8 +53,14 @@ read_sysctl() {
 # is_set_by_network KEY VALUE: returns whether the network configuration has this setting too, as it has IP forwarding
 # for guests.
 is_set_by_network() {
-    cat /etc/network/interfaces /etc/net/ifaces/*/sysctl.conf 2>/dev/null | sed 's/#.*//; s/ *= */=/' | tr / . |
-        grep -q -w -F -e "$(printf '%s\n' "$1=$2" | tr / .)"
+    has_sysctl_line "$1=$2" /etc/network/interfaces /etc/net/ifaces/*/sysctl.conf
+}
+
+# has_sysctl_line KEY=VALUE FILE...: returns whether one of the files has this setting outside a comment.
+has_sysctl_line() {
+    sysctl_line=$(printf '%s\n' "$1" | tr / .)
+    shift
+    cat "$@" 2>/dev/null | sed 's/#.*//; s/^ *;.*//; s/ *= */=/' | tr / . | grep -q -w -F -e "$sysctl_line"
 }
 
 # format_sysctl_change OLD NEW: prints both values for a report. Text that is not a number may be a secret.

@@ -77,6 +77,7 @@ function print_result(    i, line, changes) {
 # undo_kernel: takes out the described pin, parameters and module settings. Loaded modules stay.
 undo_kernel() {
     undo_kernel_pin
+    warn_of_kept_settings
     begin_kernel_step ''
     on_change boot-entries
     want_no_grub_block
@@ -124,6 +125,10 @@ merge_kernel_cmdline() {
 # finish_kernel_step PARAMETERS: updates the boot files, and reports a pending reboot.
 finish_kernel_step() {
     if [ "$phase" != want ]; then return 0; fi
+    if [ -n "${is_initramfs_current:-}" ]; then
+        touched=$(list_missing_words "$touched" initramfs | paste -s -d ' ' -)
+        forget_pending initramfs
+    fi
     want_current_boot_files "$1"
     # A file without our parameters leaves the store, but only after the boot entries have been updated.
     if ! is_changing || ! is_outdated boot-entries; then

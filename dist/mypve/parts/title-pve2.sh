@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8a52440370cc9832c198f8a79f8416240504d51ffd12cbd9dafa45f7a8414e4d'
+digest='ad7c7ffbbf81ca7d3e73ee321fbc795b76467a1ccaeca6d0b3a58b4d060ab6b0'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 570d73e88d77eef5b90ddd1048f704977b2197a89cf1168cef092cebe4c0e584
+# HANDS b5c23da83b05e0d3f29211bb9ab92c9fbd9ad5673083bc9a8b74795715928bd9
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -17,6 +17,11 @@ note_running_kernel() {
     done
 }
 
+# note_kept_parameter WORD: notes that the deletion of this parameter needs no reboot.
+note_kept_parameter() {
+    add_kernel_note "kept $1"
+}
+
 # add_kernel_note LINE: appends a line to the notes on the running kernel, which a reboot removes.
 add_kernel_note() {
     printf '%s\n' "$1" >>/run/pvegen/kernel || cannot_write /run/pvegen/kernel

@@ -10,6 +10,7 @@
 #   key       the SSH key with this fingerprint will be able to log in
 #   file      a described file will be at this path
 #   change    the described file at this path will change
+#   original  the undo will restore the original of this path, or remove it
 #   content   check has reported a new content for this path
 #   unit      check has reported a new file for it in /etc/systemd/system
 #   dataset   this ZFS pool or dataset will be created

@@ -3,6 +3,7 @@
 #   PATH|lines                      single lines of the file are set; a script of 0.6.0 needs this to undo them
 #   PATH|due                        the file has changed or its command has started, and that has yet to succeed
 #   PATH|run COMMAND                this command has run for the file
+#   PATH|reload SERVICE             this service loads what the command produces
 
 # undo_files: undoes all files and directories.
 undo_files() {
@@ -20,13 +21,14 @@ undo_other_files() {
     if [ "$step" = files ]; then undo_other_lines "$@"; fi
     undo_entries undo_file_entry "$@"
     undo_paths "$@"
+    undo_other_commands "$@"
 }
 
-# undo_file_entry KEY DATA: undoes one entry of the store.
+# undo_file_entry KEY DATA: undoes one entry of the store. Fails for those of commands, which follow the files.
 undo_file_entry() {
     case $1 in
-        *'|lines' | *'|due') ;;
-        *'|run') set -- "${1%'|'*}" "$2" && note "also: ""the undo does not remove or update what this command has produced from $1: $2" ;;
+        *'|lines') ;;
+        *'|'*) return 1 ;;
         *) undo_directory "$1" "$2" ;;
     esac
 }

@@ -56,10 +56,12 @@ list_reboot_reasons() {
         case $boot_note in
             parameters)
                 # The parameters that are no longer described, except those that the kernel does not have anyway.
-                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$(get_described_parameters)")
+                boot_kept="$(get_described_parameters) $(sed -n 's/^kept //p' /run/pvegen/kernel)"
+                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$boot_kept")
                 list_missing_words "$boot_removed" "$(list_missing_words "$boot_removed" "$(cat /proc/cmdline)")"
                 ;;
             updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;
+            kept) ;;
             interrupted) echo /boot ;;
             entry | initramfs) printf '%s\n' "=$boot_note=$boot_subject" ;;
             *)

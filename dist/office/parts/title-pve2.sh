@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a75074a3ddc3866dbd1508f483906154bbfc6339e1904be5d118816592b8b492'
+digest='1af238bd40707fddd069e9a328120d3b16eba4e80e3f10359aa297b8ffefc3de'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

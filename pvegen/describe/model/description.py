@@ -122,7 +122,7 @@ class Time(Table):
         applied_to="a block of `server` lines in `/etc/chrony.conf` or `/etc/ntpd.conf`",
         example='["10.0.0.1"]',
         default=(),
-        unmanaged=True,
+        derived="the node's own servers",
     )
     disable_other_servers: bool | None = declare_toml_key(
         kinds.BOOLEAN,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.acme.model import Acme
-from pvegen.tables.keys import Deletion, Outline, TableKeys
+from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep
 
 
 class Keys(TableKeys):
@@ -13,7 +13,9 @@ class Keys(TableKeys):
     OUTLINE = Outline(
         deletions=(
             Deletion("acme", fate="stays"),
+            Deletion("acme.account.ca", fate="confirmed"),  # together with its account
             Deletion("node.acmedomain", fate="stays"),
         ),
+        undo_steps=(UndoStep(stage="last", name="acme-ca"),),
         further_keys=("node.acme", "node.acmedomain"),
     )

@@ -11,6 +11,7 @@ DECLARATION = Declaration(
     secrets=Secrets("acme-plugins", plan.list_plugin_secrets),
     assess_risk=risks.assess,
     probes=(Probe("acme", probe.import_table, shell_file=None, stage="nodes"),),
+    list_records=plan.list_records,
     pull_rules=pull.AcmeRules(),
     runbook=runbook.PARTS,
 )

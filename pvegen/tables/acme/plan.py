@@ -47,10 +47,21 @@ def list_plugin_secrets(view: View, _node: NodeView) -> list[str]:
     return [f"acme/{plugin.id}" for plugin in view.description.acme.plugin]
 
 
+def list_records(view: View, _node: NodeView) -> dict[str, set[str]]:
+    """Returns the paths of the CAs that a script keeps: one for each described account, even without `ca`."""
+    folders = [folder for folder, _, _ in _TRUST_STORES.values()]
+    accounts = view.description.acme.account
+    return {"acme-ca": {_get_ca_path(folder, account.name) for folder in folders for account in accounts}}
+
+
+def _get_ca_path(folder: str, account: str) -> str:
+    return f"{folder}/pvegen-acme-{account}.crt"
+
+
 def _plan_trusted_cas(view: View, target: Target) -> dict[str, Any]:
     folder, bundle, command = _TRUST_STORES[target.release["package_manager"]]
     accounts = [account for account in view.description.acme.account if account.ca]
-    authorities = [{"file": f"{folder}/pvegen-acme-{account.name}.crt", "pem": account.ca} for account in accounts]
+    authorities = [{"file": _get_ca_path(folder, account.name), "pem": account.ca} for account in accounts]
     return {"authorities": authorities, "bundle": bundle, "command": command}
 
 

@@ -9,19 +9,22 @@ from pvegen.tables.edit import ChangedStep, Edit
 
 def assess(edit: Edit) -> list[ChangedStep]:
     """Returns the changed steps for an edit of [acme], or of a node's ACME tables."""
-    return [step._replace(risk=_assess_step(edit, step.node, step.risk)) for step in edit.steps]
+    return [step._replace(risk=_assess_step(edit, step)) for step in edit.steps]
 
 
-def _assess_step(edit: Edit, node: str, risk: Risk) -> Risk:
-    """Returns the risk of the edit for one step of a node, whose usual risk is `risk`."""
+def _assess_step(edit: Edit, step: ChangedStep) -> Risk:
+    """Returns the risk of the edit for one step of a node."""
+    risk = step.risk
     if risk in (Risk.HARMLESS, Risk.FIREWALL):
         return risk
     if edit.path[0] == "node":
-        table = next(entry for entry in edit.new.description.node if entry.name == node)
+        table = next(entry for entry in edit.new.description.node if entry.name == step.node)
         if table.custom_certificate:
             return Risk.ACME_REMAINS
         return risk if list_acme_domains(table) and edit.now is not False else Risk.LEFT_UNCHANGED
 
+    if step.step == "acme-ca" and edit.kind == "removed":
+        return Risk.REMOVES
     if not edit.now:
         return Risk.LEFT_UNCHANGED
     if edit.path[-1] == "tos_url":

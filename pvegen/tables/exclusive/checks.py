@@ -14,7 +14,7 @@ from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 from pvegen.pve.collections import list_described_objects, load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
-from pvegen.pve.removal import HOST_KINDS, RemovalKind, load_removal_kinds
+from pvegen.pve.removal import HOST_KINDS, UNDO_KINDS, RemovalKind, load_removal_kinds
 from pvegen.pve.removal_patterns import can_match_host_kind, list_kinds_for_pattern
 
 
@@ -23,8 +23,8 @@ def check_exclusive_tables(context: CheckContext) -> None:
     exclusive = context.description.exclusive
     for number, pattern in enumerate(exclusive.exceptions):
         path = ("exclusive", "except", number)
-        can_match_login = any(can_match_host_kind(pattern, kind) for kind in HOST_KINDS.values())
-        can_match = can_match_login or pattern.startswith("firewall/") or list_kinds_for_pattern(pattern)
+        can_match_on_node = any(can_match_host_kind(pattern, kind) for kind in (*HOST_KINDS.values(), *UNDO_KINDS))
+        can_match = can_match_on_node or pattern.startswith("firewall/") or list_kinds_for_pattern(pattern)
         if context.is_valid(path) and not can_match:
             forms = [kind.prefix + kind.form for kind in _guess_kinds(pattern, exclusive.tables)]
             context.report("exception_matches_nothing", path, value=pattern, forms=forms)
@@ -42,7 +42,7 @@ def check_exclusive_tables(context: CheckContext) -> None:
 
 def _guess_kinds(pattern: str, tables: tuple[str, ...]) -> list[RemovalKind]:
     """Return the kinds of objects that an invalid pattern was probably meant for."""
-    kinds = [*load_removal_kinds().values(), *HOST_KINDS.values()]
+    kinds = [*load_removal_kinds().values(), *HOST_KINDS.values(), *UNDO_KINDS]
     return (
         [kind for kind in kinds if pattern.startswith((kind.prefix, f"{kind.name}/"))]
         or [kind for kind in kinds if kind.table in tables]

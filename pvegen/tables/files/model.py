@@ -235,8 +235,8 @@ class File(Table):
     run: tuple[str, ...] = declare_toml_key(
         COMMAND,
         "A program and its arguments, which run after the file has changed, and before `reload` or `restart`. A new "
-        "or changed command also runs once. It runs as root, without a shell. An undo does not run it, and leaves "
-        "what it has produced.",
+        "or changed command also runs once. It runs as root, without a shell. When the entry is deleted, "
+        "[a plan runs it again](#reloads-and-commands).",
         applied_to="a command of `apply` and `secret`",
         example='["postmap", "/etc/postfix/sasl_passwd"]',
         default=(),

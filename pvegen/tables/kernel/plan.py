@@ -62,7 +62,14 @@ def plan_kernel_step(view: View, target: Target, node: NodeView) -> list[Step]:
     if kernel.modules:
         files.append({"path": MODULES_FILE, "text": _format_file(kernel.modules), "follow_up": ""})
 
+    settings = [f"parameter {parameter}" for parameter in parameters]
+    settings += [f"module {module}" for module in kernel.modules]
+    settings += [f"blacklist {module}" for module in sorted(kernel.blacklist)]
+    for module, options in sorted(kernel.options.items()):
+        settings += [f"options {module} {option}" for option in options]
+
     values: dict[str, Any] = {
+        "settings": settings,
         "parameters": " ".join(parameters),
         "selectors": " ".join(selectors),
         "grub_block": {"path": ALT_GRUB_DEFAULTS, "text": grub} if parameters and is_alt else None,

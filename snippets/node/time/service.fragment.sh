@@ -1,6 +1,6 @@
-{% if chrony_config and not other_servers and not server_text %}
-    # If an earlier script made this node a time server, removes those settings and runs "systemctl restart".
-    want_no_time_serving {{ chrony_unit }} {{ chrony_config }}
+{% if not servers %}
+    # Takes the lines of an earlier [time] out of the time service's file, if a plan confirms that.
+    undo_time_servers
 {% endif %}
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.

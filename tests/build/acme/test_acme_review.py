@@ -123,6 +123,7 @@ def test_show_has_all_acme_tables(tmp_path: Path) -> None:
         (describe(BY_HTTP), describe(BY_HTTP + "acme.order = false\n"), "left", []),
         (describe(), describe(tables=ACCOUNT + EXAMPLE_CA + PLUGIN), "trusted_ca", ["pve1", "pve2"]),
         (describe(tables=ACCOUNT + EXAMPLE_CA), describe(tables=ACCOUNT), "left", []),
+        (describe(tables=ACCOUNT + EXAMPLE_CA + PLUGIN), describe(tables=PLUGIN), "removes", ["pve1", "pve2"]),
         (describe(), describe().replace('"cf"', '"ovh"'), "acme_api", ["pve1", "pve2"]),
         (describe(), describe(tables=ACCOUNT + 'tos_url = "https://a.org/"\n' + PLUGIN), "harmless", ["pve1", "pve2"]),
         (describe(), describe().replace("ops@", "it@"), "shared", ["pve1", "pve2"]),

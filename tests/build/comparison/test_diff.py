@@ -355,13 +355,13 @@ def test_deleted_groups_and_acls_are_reported_as_removals(project: Path) -> None
 
 
 def test_a_removed_key_is_reported_as_left_unchanged(project: Path) -> None:
-    (project / "other.toml").write_text(
-        (project / "cluster.toml").read_text("utf-8") + '[time]\nservers = ["10.0.0.9"]\n'
-    )
+    text = (project / "cluster.toml").read_text("utf-8") + '[time]\nservers = ["10.0.0.9"]\n'
+    (project / "other.toml").write_text(text + "disable_other_servers = true\n")
+    (project / "cluster.toml").write_text(text)
     edit_description(project, ('timezone = "Europe/Moscow"\n', ""))
     report = json.loads(run_diff(project, "--against", "other.toml", "--format", "json"))
     assert {change["key"]: change["risk"] for change in report["changes"]} == {
-        "cluster.timezone": "left", "time.servers": "left"
+        "cluster.timezone": "left", "time.disable_other_servers": "left"
     }  # fmt: skip
     assert report["run"] == []
     assert "left unchanged: no script removes it" in run_diff(project, "--against", "other.toml")

@@ -74,7 +74,8 @@ def test_declared_keys_exist(table: type[TableKeys]) -> None:
 
 @each_table
 def test_a_table_has_undo_steps_exactly_if_it_claims_an_undo(table: type[TableKeys]) -> None:
-    assert bool(table.OUTLINE.undo_steps) == (table in UNDONE.values())
+    claims_undo = any(deletion.fate in ("undone", "confirmed") for deletion in table.OUTLINE.deletions)
+    assert bool(table.OUTLINE.undo_steps) == claims_undo
     assert {step.stage for step in table.OUTLINE.undo_steps} <= {one.stage for one in load_declaration(table).planners}
 
 

@@ -43,7 +43,7 @@ SOURCES = {
             HANDLES: "probe/options.awk collections/sdn.sh recovery/copies.sh update/inspect/health.sh",
             "names GRUB's files": """kernel/kernel.sh secrets/filter.runtime.sh
                 kernel/boot-files.host.sh pvegen/tables/kernel/probe.sh kernel/kernel.effect.sh
-                kernel/kernel-pin.sh kernel/undo-pin.host.change.sh
+                kernel/kernel-pin.sh kernel/undo-pin.host.change.sh kernel/kept-settings.host.sh
                 guard/boot-entries.host.sh guard/boot.host.change.sh install/boot.sh""",
             "reads how guests migrate from datacenter.cfg, which has no sections": "guard/logins.host.sh",
             PRINTS: f"{CHANGE}/clean.sh",

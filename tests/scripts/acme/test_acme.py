@@ -12,6 +12,7 @@ from scripts import support
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, EXAMPLE_CA, PLUGIN, format_ca, make_certificate
 from scripts.disks_support import import_description
 from scripts.import_cluster_support import PROBE
+from scripts.plan_support import apply_exactly, make_plan
 from scripts.support import Run
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("acme")]
@@ -196,6 +197,25 @@ def test_nothing_is_ordered_if_pveproxy_would_use_another_key(box: Sandbox) -> N
     describe(box, BY_HTTP + ACCOUNT)
     assert "Remove TLS_KEY_FILE" in run_steps(box, "apply").expect(0).stdout
     assert count_orders(box) == 0
+
+
+@pytest.mark.weekly
+def test_a_ca_is_distrusted_only_without_its_account_and_by_a_plan(box: Sandbox, tmp_path: Path) -> None:
+    pem, _ = make_certificate(tmp_path)
+    box.put("/root/ca.pem", pem)
+    step, is_trusted = ("--only", "acme-ca"), "openssl verify /root/ca.pem"
+    for tables in (ACCOUNT + format_ca(pem), ACCOUNT, '[exclusive]\nexcept = ["acme-ca/*"]\n'):
+        describe(box, tables)
+        make_plan(box, *step)
+        apply_exactly(box, *step)
+        support.run(box, "verify", *step).expect(0)
+        box.run(is_trusted).check()
+    describe(box, "")
+    assert "acme-ca/default # TODO by plan" in support.apply(box, *step).expect(0).stdout
+    assert support.run(box, "verify", *step).expect(1).failure_ids[0].startswith("acme.ca_stays|")
+    make_plan(box, *step)
+    apply_exactly(box, *step)
+    assert box.run(is_trusted).status == 2
 
 
 def test_a_ca_is_trusted_even_after_an_interruption(box: Sandbox, tmp_path: Path) -> None:

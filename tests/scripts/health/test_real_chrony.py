@@ -12,7 +12,7 @@ import pytest
 from helpers.account_support import format_table
 from helpers.messages import has_script_message
 from sandbox import Sandbox, Switch
-from sandbox.real_chrony import run_ntp_server, start_real_chrony
+from sandbox.real_chrony import find_chrony, run_ntp_server, start_real_chrony
 from sandbox.waiting import wait_until
 
 from scripts import plan_support, support
@@ -134,6 +134,18 @@ def test_a_server_that_stops_answering_fails_verify_only_after_a_while(pair: Pai
     assert is_healthy(client)
     wait_until(lambda: int(query(client, "sources")[6]) > 64, "the last sample is old", 90, every=3)
     assert query(client, "tracking")[-1] == "Normal" and not is_healthy(client)
+
+
+@pytest.mark.weekly
+def test_chrony_returns_to_its_own_servers_when_the_table_is_deleted(pair: Pair) -> None:
+    box, _ = pair
+    _, configuration = find_chrony(box)
+    box.run(f"echo 'server 10.0.0.252' >>{configuration}").check()
+    apply_time(box, servers=["10.0.0.5"], disable_other_servers=True)
+    assert query(box, "sources")[2] == "10.0.0.5"
+    apply_time(box)
+    sources = box.run("chronyc -c -n sources").check().stdout
+    assert ",10.0.0.252," in sources and ",10.0.0.5," not in sources
 
 
 @pytest.mark.weekly

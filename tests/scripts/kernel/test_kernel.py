@@ -124,6 +124,40 @@ def test_settings_are_planned_applied_and_undone_when_deleted(box: Sandbox) -> N
 
 
 @pytest.mark.weekly
+def test_a_file_that_keeps_a_deleted_setting_is_named_and_no_reboot_is_requested(box: Sandbox) -> None:
+    files = {
+        "/etc/modprobe.d/own.conf": "blacklist nouveau\noptions kvm ignore-msrs=1\n",
+        "/etc/modules": "vfio\n",
+        "/etc/sysctl.d/own.conf": "vm.swappiness=60\n",
+    }
+    for path, text in files.items():
+        box.put(path, text)
+    tables = '[kernel]\nparameters = ["iommu=soft"]\nmodules = ["vfio"]\nblacklist = ["nouveau"]\n'
+    describe(box, tables + 'options.kvm = "ignore-msrs=1"\n[sysctl]\n"vm.swappiness" = 60\n')
+    run_steps(box, "kernel", "apply").expect(0)
+    reboot(box)
+
+    describe(box, "")
+    planning = run_steps(box, "sysctl", "plan", "/root/plan").expect(2).stdout
+    for path in (*files, "/etc/default/grub"):
+        assert f"# also: {path} " in planning
+    assert "update-initramfs" not in box.read("/root/plan")
+    assert "kernel.reboot" not in run_steps(box, "sysctl", "apply", "--plan", "/root/plan").expect(0).stdout
+    assert {path: box.read(path) for path in files} == files
+
+
+@pytest.mark.weekly
+def test_the_initramfs_is_rebuilt_if_the_same_run_removes_the_file_that_keeps_a_setting(box: Sandbox) -> None:
+    box.put("/etc/modprobe.d/own.conf", "blacklist nouveau\n")
+    describe(box, '[kernel]\nblacklist = ["nouveau"]\n')
+    run_steps(box, "kernel", "apply").expect(0)
+    describe(box, '[[file]]\npath = "/etc/modprobe.d/own.conf"\nabsent = true\n')
+    assert "# also: /etc/modprobe.d/own.conf " not in run_steps(box, "files", "plan", "/root/plan").expect(2).stdout
+    run_steps(box, "files", "apply", "--plan", "/root/plan").expect(0)
+    assert "nouveau" not in box.run(READ_INITRAMFS).check().stdout
+
+
+@pytest.mark.weekly
 def test_only_an_unedited_file_of_an_earlier_description_is_shown(box: Sandbox) -> None:
     describe(box, '[kernel]\nparameters = ["iommu=pt"]\n')
     run_steps(box, "kernel", "apply").expect(0)

@@ -53,6 +53,21 @@ def test_the_other_time_servers_are_disabled_and_enabled_again(box: Sandbox) -> 
     assert box.read(CHRONY).partition("# BEGIN pvegen")[0] == before
 
 
+@pytest.mark.weekly
+def test_deleted_time_servers_stay_until_a_plan_removes_them(box: Sandbox) -> None:
+    describe(box, format_table("[time]", servers=["pve1", "10.0.0.9"], disable_other_servers=True))
+    apply_by_plan(box, "time")
+    described = box.read(CHRONY)
+    describe(box, format_table("[exclusive]", **{"except": ["time/servers"]}))
+    apply_by_plan(box, "time")
+    describe(box, format_table("[limits]", clock=29))
+    assert "time/servers # TODO by plan" in support.apply(box, "--only", "time").expect(0).stdout
+    assert list_faults(box, "verify", "time", 1) == ["time.servers_stay"]
+    assert box.read(CHRONY) == described
+    apply_by_plan(box, "time")
+    assert "pvegen" not in box.read(CHRONY) and "\npool " in box.read(CHRONY)
+
+
 def test_rtcsync_is_off_only_while_a_node_with_a_hardware_clock_serves(box: Sandbox) -> None:
     before = box.read(CHRONY)
     box.run("ln -s null /dev/rtc").check()

@@ -58,8 +58,8 @@ END
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     need_clock 1730419200 # requires a system time after 2024-11-01
-    # If an earlier script made this node a time server, removes those settings and runs "systemctl restart".
-    want_no_time_serving chronyd /etc/chrony.conf
+    # Takes the lines of an earlier [time] out of the time service's file, if a plan confirms that.
+    undo_time_servers
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
     # The empty first argument means that none is masked.

@@ -62,8 +62,8 @@ END
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     need_clock 1459468800 # requires a system time after 2016-04-01
-    # If an earlier script made this node a time server, removes those settings and runs "systemctl restart".
-    want_no_time_serving chronyd /etc/chrony.conf
+    # Takes the lines of an earlier [time] out of the time service's file, if a plan confirms that.
+    undo_time_servers
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
     # Also runs "systemctl mask" for systemd-timesyncd, unless it is chosen.

@@ -412,6 +412,13 @@ step_manager() {
 step_kernel() {
     # Restores the earlier kernel pin with proxmox-boot-tool, if an earlier description had one.
     undo_kernel_pin
+    # Names other files that keep a deleted setting in effect. The described settings are:
+    warn_of_kept_settings \
+        'parameter intel_iommu=on' \
+        'parameter console=ttyS0' \
+        'module vfio_pci' \
+        'blacklist nouveau' \
+        'options vfio_pci ids=10de:1b81'
     # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them. The first argument
     # lists the modules that get options or are blacklisted.
     begin_kernel_step 'nouveau vfio_pci' \
