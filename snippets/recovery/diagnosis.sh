@@ -1,11 +1,6 @@
 # --- Diagnosis of a cluster
 {!# $nodes has NODE=ADDRESS,... for each described node, and $here is this one. $database is pmxcfs's config.db. #!}
 
-# answers ADDRESS: returns whether a machine responds to ping or SSH. A firewall rarely drops both.
-answers() {
-    run_query ping -c 1 -W 2 "$1" >/dev/null || run_query ssh-keyscan -T 3 "$1" | grep -q .
-}
-
 # run_at_address NODE ADDRESS COMMAND...: runs the command there. Returns 255 if the login fails.
 run_at_address() {
     login_name=$1 login_address=$2
@@ -47,7 +42,7 @@ list_stopped_services() {
 get_node_state() {
     node_state=off
     for address in $(say "${1#*=}" | tr , ' '); do
-        answers "$address" || continue
+        does_machine_respond "$address" || continue
         node_state=unknown
         # Only a node without /etc/pve may have no answer. A mount whose pmxcfs has died has no such file either.
         view=$(run_at_address "${1%%=*}" "$address" 'test ! -e /etc/pve/.members || cat /etc/pve/.members') || continue

@@ -127,6 +127,7 @@ take_guests() {
         if [ -n "$disks" ]; then
             say "$id  its disks are not on this node: ${disks% }. It needs $from, or a backup${replicas:+, or starts on ${replicas% }, which has replicas}"
         elif is_among "$id" "$*"; then
+            require_answers
             [ -z "$blocker" ] || release_from_ha "$guest_kind:$id" || exit 1
             mv "$conf" "/etc/pve/nodes/$here/$kind/" || exit 1
             say "$id  is here now$replica_note. Start it: $tool start $id"

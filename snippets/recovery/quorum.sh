@@ -17,6 +17,7 @@ give_quorum() {
         try_query corosync-quorumtool -l | grep -q -w -e "$dead_node" -e "$(get_address_pattern "$dead_node")" ||
             refuse "$dead_node is up, but corosync does not see it." "Run there: systemctl restart corosync; then try again."
     done
+    require_answers
     say "Continuing without $*. /etc/pve is writable and guests can start, until corosync restarts here. HA recovers its resources" \
         "from those nodes within minutes, unless they are frozen. A node that returns adopts this node's /etc/pve."
     pvecm expected "$(get_votes total)" || exit 1

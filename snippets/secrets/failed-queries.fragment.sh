@@ -19,9 +19,28 @@ begin_queries() {
     trap 'end_queries "$?"' EXIT
 }
 
+# watch_pmxcfs: notes the process that provides /etc/pve now, for check_pmxcfs.
+watch_pmxcfs() {
+    watched_pmxcfs=$(query_file /run/pve-cluster.pid)
+}
+
+# check_pmxcfs: records a failed query if that process has ended. /etc/pve was then empty for a while, and a test for
+# a file or a pattern cannot report that.
+check_pmxcfs() {
+    if [ -z "${watched_pmxcfs+set}" ]; then return 0; fi
+    if [ -e /etc/pve/.members ] && [ "$(query_file /run/pve-cluster.pid)" = "$watched_pmxcfs" ]; then return 0; fi
+    record_query 1 'pve-cluster has stopped or restarted while this script was reading its files.' needed ls /etc/pve
+}
+
+# lacks_answers: returns whether a query has failed whose answer is needed, or /etc/pve was away.
+lacks_answers() {
+    check_pmxcfs
+    has_unanswered_query
+}
+
 # require_answers: refuses if a query has failed whose answer is needed. Call it before a change.
 require_answers() {
-    if has_unanswered_query; then refuse "$unanswered_advice"; fi
+    if lacks_answers; then refuse "$unanswered_advice"; fi
 }
 
 unanswered_advice='A query has failed. Fix the error shown above, then run this command again.'

@@ -3,7 +3,7 @@
 # read_address_record NODE: prints the line "OLD NEW" while change.sh changes the member's address. The line "changed"
 # follows once the node works with the new one.
 read_address_record() {
-    cat "/etc/pve/nodes/$1/pvegen-address" 2>/dev/null
+    query_file "/etc/pve/nodes/$1/pvegen-address"
 }
 
 # resolve_host HOST: prints the addresses of a host name, or HOST itself if it is an address.

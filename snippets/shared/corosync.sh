@@ -8,7 +8,7 @@
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 load_corosync_conf() {
-    parse_corosync_conf "$(remove_blanks)"
+    parse_corosync_conf "$(run_query remove_blanks)"
 }
 
 # remove_blanks <TEXT: prints the text without spaces, tabs and carriage returns.

@@ -57,7 +57,7 @@ print_guest_lines() {
         if [ -e "$guest_file" ]; then set -- "$@" "$guest_file"; fi
     done
     # The exit status of grep is 1 if there are no lines.
-    grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
+    run_query grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
 }
 
 # get_guest_option FILE KEY: prints the value of an option in the guest's current configuration, or nothing.
@@ -67,7 +67,9 @@ get_guest_option() {
 
 # list_guest_configs NODE: prints the configuration files of the node's guests.
 list_guest_configs() {
-    find "/etc/pve/nodes/$1/qemu-server" "/etc/pve/nodes/$1/lxc" -name '*.conf' 2>/dev/null | sort
+    for guest_directory in "/etc/pve/nodes/$1/lxc" "/etc/pve/nodes/$1/qemu-server"; do
+        query_tree "$guest_directory" -ignore_readdir_race -name '*.conf'
+    done | sort
 }
 
 # has_guests NODE: returns whether the node has a VM or a container. It starts no process.

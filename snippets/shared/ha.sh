@@ -6,7 +6,7 @@
 # "enabled" is an alias of the default, "started" (checked_resources_config).
 read_ha_resources() {
     [ -r /etc/pve/ha/resources.cfg ] || return 0
-    awk "$awk_sections"'
+    run_query awk "$awk_sections"'
         { sid = SectionType ":" SectionId }
         Key == "" { sids[++count] = sid }
         !((sid, Key) in option) { option[sid, Key] = Value }

@@ -70,10 +70,10 @@ flatten_json() {
         END { exit !complete }'
 }
 
-# read_json FILE: prints the file as flatten_json does, or fails silently.
+# read_json FILE: prints the file as flatten_json does, or fails. A missing file is no failed query.
 read_json() {
     # One read: in /etc/pve a second one may get the end of a newer version.
-    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
+    [ -e "$1" ] && run_query dd if="$1" bs=1M count=1 | flatten_json
 }
 
 # select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.

@@ -32,7 +32,7 @@ awk_sections='
 # missing file has no sections.
 read_sections() {
     [ -r "$1" ] || return 0
-    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+    run_query awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
 }
 
 # read_section_files NAME...: prints the records of read_sections for these files in /etc/pve, each after its NAME.
@@ -42,13 +42,15 @@ read_section_files() {
         shift
         if [ -r "/etc/pve/$section_file" ]; then set -- "$@" "name=$section_file" "/etc/pve/$section_file"; fi
     done
-    awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$@" </dev/null
+    run_query awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' \
+        "$@" </dev/null
 }
 
 # list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
 # "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
 list_cron_jobs() {
-    perl -ne '
+    [ -e /etc/pve/vzdump.cron ] || return 0
+    run_query perl -ne '
         my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
         printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
         # What follows the command, such as a call of a monitoring URL, may be secret.
@@ -56,14 +58,14 @@ list_cron_jobs() {
         print "\t$1 $+\n" while $words =~ s/--(\S+) (?:\047([^\047]*)\047(?!\S)|(\S+))//;
         $words =~ tr/\047//d;
         my @guests = grep { /^\d+$/ } split /[\s,]+/, $words;
-        print "\tvmid ", join(",", @guests), "\n" if @guests' /etc/pve/vzdump.cron 2>/dev/null
+        print "\tvmid ", join(",", @guests), "\n" if @guests' /etc/pve/vzdump.cron
 }
 
 # print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
 # spaces.
 print_section() {
     [ -f "/etc/pve/$1" ] || return 0
-    awk -v section="$2" '
+    run_query awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }
         inside && /./' "/etc/pve/$1"

@@ -4,7 +4,7 @@
 
 # read_storages: prints the records of parse_storages for this cluster.
 read_storages() {
-    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+    query_file /etc/pve/storage.cfg | parse_storages
 }
 
 # parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
@@ -35,7 +35,7 @@ read_guest_storages() {
         case $listed_shared:$listed_type in
             1:* | *:dir | *:btrfs | *:lvm | *:lvmthin | *:zfspool) ;;
             *)
-                if grep -q -s -F -e "$listed_id:" /dev/null "$@" && is_shared_by_api "$listed_id"; then
+                if query_file "$@" | grep -q -F -e "$listed_id:" && is_shared_by_api "$listed_id"; then
                     listed_shared=1
                 fi
                 ;;

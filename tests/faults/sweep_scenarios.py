@@ -13,18 +13,40 @@ from helpers.change_steps_support import MockCluster, create_mock_cluster
 from helpers.change_support import describe_cluster
 from helpers.dead_cluster_support import MockNode, format_corosync_conf
 from helpers.installation_support import DebianTree
-from helpers.update_support import ScriptedNode
+from helpers.update_support import LOCK, ScriptedNode
 from sandbox import Sandbox
 from scripts import support
 from scripts.disks_support import format_pool_table, get_disk_path, install_mock_disks, write_mock_disk
+from scripts.nodes import Nodes, describe_plain_nodes
 
 from pvegen.runbook.change import SCRIPT
 
-from .sweep import Subject
+from .sweep import SECRET, Subject
 
 Start = Callable[[Path], AbstractContextManager[Subject]]
 NODE = support.ONE.format(target="pve-9")
 STORAGE = '[[storage]]\nid = "extra"\ntype = "dir"\npath = "/srv/extra"\ncontent = ["iso"]\n'
+CLUSTER_OBJECTS = f"""{STORAGE}
+[[realm]]
+name = "staff"
+type = "ldap"
+base_dn = "dc=example"
+mode = "ldap"
+user_attr = "uid"
+server1 = "10.0.0.5"
+bind_dn = "cn=pve"
+
+[[user]]
+name = "anna@pve"
+
+[[backup]]
+id = "nightly"
+storage = "local"
+time = "21:00"
+
+[firewall]
+management = ["10.0.0.0/24"]
+"""
 _SANDBOX_FOLDER = "/usr/lib/sweep"
 
 
@@ -52,16 +74,16 @@ def _put_file(path: str, text: str, mode: int) -> None:
     Path(path).chmod(mode)
 
 
-def _describe_mocked_script(folder: Path, mocks: Path, run: Callable[[], tuple[int, str]]) -> Subject:
+def _describe_mocked_script(folder: Path, mocks: Path, pve: Path, run: Callable[[], tuple[int, str]]) -> Subject:
     programs = [mock.name for mock in mocks.iterdir()]
-    return Subject(f"{folder}/sweep", programs, _put_file, lambda path: Path(path).read_text("utf-8"), run)
+    return Subject(f"{folder}/sweep", programs, _put_file, lambda path: Path(path).read_text("utf-8"), run, str(pve))
 
 
 def _extend_path(script: Path, folder: Path) -> None:
     script.write_text(script.read_text("utf-8").replace("PATH=", f"PATH={folder}/sweep:", 1), "utf-8")
 
 
-def _describe_node_script(box: Sandbox, text: str, *words: str) -> Subject:
+def _describe_node_script(box: Sandbox, text: str, *words: str, stdin: str = "") -> Subject:
     script = support.build(text)["pve1"]
     box.put(support.PLACE, script)
     path = "/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR"
@@ -69,7 +91,7 @@ def _describe_node_script(box: Sandbox, text: str, *words: str) -> Subject:
     programs = set(box.run("ls /usr/sbin /usr/bin").stdout.split()) & set(re.findall(r"[\w.-]+", script))
 
     def run() -> tuple[int, str]:
-        done = box.run(["dash", support.PLACE, *words], timeout=600)
+        done = box.run(["dash", support.PLACE, *words], stdin=stdin, timeout=600)
         return done.status, done.stdout + done.stderr
 
     return Subject(_SANDBOX_FOLDER, programs, box.put, box.read, run)
@@ -87,6 +109,27 @@ def start_verify(_folder: Path) -> Iterator[Subject]:
         box.put(support.PLACE, support.build(NODE + STORAGE)["pve1"])
         support.apply(box).expect(0)
         yield _describe_node_script(box, NODE + STORAGE, "verify")
+
+
+@contextmanager
+def _start_cluster(*words: str, stdin: str = "") -> Iterator[Subject]:
+    """Two members, with a guest, and with objects whose secrets are set."""
+    with Nodes(describe_plain_nodes("pve-9", 2, tables=CLUSTER_OBJECTS)) as nodes:
+        nodes.form()
+        box = nodes["pve1"]
+        box.run("echo 'scsi0: local:100/vm-100-disk-0.raw' >/etc/pve/nodes/pve1/qemu-server/100.conf").check()
+        for name in ("realm/staff", "user/anna@pve"):
+            box.run(f"sh /root/pve1.sh secret {name} --password-fd 0", stdin=f"{SECRET}\n").check()
+        nodes.apply("pve1").expect(0)
+        yield _describe_node_script(box, nodes.text, *words, stdin=stdin)
+
+
+def start_cluster_verify(_folder: Path) -> AbstractContextManager[Subject]:
+    return _start_cluster("verify")
+
+
+def start_secret(_folder: Path) -> AbstractContextManager[Subject]:
+    return _start_cluster("secret", "user/anna@pve", "--password-fd", "0", stdin=f"{SECRET}\n")
 
 
 @contextmanager
@@ -112,7 +155,7 @@ def start_pool_on_volumes(_folder: Path) -> Iterator[Subject]:
 
 def _describe_change_step(pve: MockCluster, number: str) -> Subject:
     _extend_path(pve.folder / SCRIPT, pve.folder)
-    return _describe_mocked_script(pve.folder, pve.folder / "bin", lambda: pve.call("pve1", number))
+    return _describe_mocked_script(pve.folder, pve.folder / "bin", pve.pve, lambda: pve.call("pve1", number))
 
 
 def _create_cluster_without_pve2(folder: Path) -> MockCluster:
@@ -126,6 +169,25 @@ def start_removal_of_isolated_node(folder: Path) -> Iterator[Subject]:
     pve = _create_cluster_without_pve2(folder)
     (folder / "answers").write_text("10.0.0.2\n")
     yield _describe_change_step(pve, "4")
+
+
+def _add_guest_to_pve2(pve: MockCluster) -> None:
+    (pve.pve / "nodes/pve2/qemu-server/100.conf").write_text("memory: 512\n")
+
+
+@contextmanager
+def start_removal_of_node_with_guest(folder: Path) -> Iterator[Subject]:
+    pve = _create_cluster_without_pve2(folder)
+    _add_guest_to_pve2(pve)
+    yield _describe_change_step(pve, "4")
+
+
+@contextmanager
+def start_cleanup_of_node_with_guest(folder: Path) -> Iterator[Subject]:
+    pve = _create_cluster_without_pve2(folder)
+    assert pve.call("pve1", "4")[0] == 0
+    _add_guest_to_pve2(pve)
+    yield _describe_change_step(pve, "5")
 
 
 @contextmanager
@@ -152,7 +214,7 @@ def _describe_update(node: ScriptedNode, words: str) -> Subject:
         done = node.run(f"PATH={node.folder}/sweep:$PATH; main {words}")
         return done.returncode, done.stdout + done.stderr
 
-    return _describe_mocked_script(node.folder, node.bin, run)
+    return _describe_mocked_script(node.folder, node.bin, node.root / "etc/pve", run)
 
 
 @contextmanager
@@ -172,9 +234,27 @@ def start_reboot_before_update(folder: Path) -> Iterator[Subject]:
     yield _describe_update(node, "reboot")
 
 
+@contextmanager
+def start_update_beside_another(folder: Path) -> Iterator[Subject]:
+    node = ScriptedNode(folder)
+    node.set_updates("Inst proxmox-kernel-6.8.12-10-pve-signed (6.8.12-10 pve [amd64])")
+    node.write("etc/pve/pvegen-update/pve2", "format 2\n")
+    yield _describe_update(node, "guests")
+
+
+@contextmanager
+def start_reboot_with_pending_sdn(folder: Path) -> Iterator[Subject]:
+    """The reboot would activate a draft, and nobody confirms that."""
+    node = ScriptedNode(folder)
+    node.write("boot/vmlinuz-6.8.12-10-pve", "kernel")
+    node.write(LOCK, "format 2\nevacuated\n")
+    node.write("etc/pve/sdn/zones.cfg", "simple: draft\n")
+    yield _describe_update(node, "reboot")
+
+
 def _describe_recovery(node: MockNode, folder: Path, *words: str) -> Subject:
     _extend_path(node.script, folder)
-    return _describe_mocked_script(folder, node.bin, lambda: node.run(*words))
+    return _describe_mocked_script(folder, node.bin, node.root / "etc/pve", lambda: node.run(*words))
 
 
 @contextmanager
@@ -200,7 +280,8 @@ def start_reboot_with_running_guest(folder: Path) -> Iterator[Subject]:
     assert server.run("main install")[0] == 0
     server.mock("qm", "echo '100 web running'")
     server.mock("pct", ":")
-    yield _describe_mocked_script(folder, folder / "bin", lambda: server.run(f"PATH={folder}/sweep:$PATH; main reboot"))
+    command = f"PATH={folder}/sweep:$PATH; main reboot"
+    yield _describe_mocked_script(folder, folder / "bin", server.root / "etc/pve", lambda: server.run(command))
 
 
 _FORMATTING = ("pvesh create *", "wipefs -a*")
@@ -209,13 +290,19 @@ _CEPH_REMOVALS = ("ceph osd purge *", "ceph osd crush remove *", "ceph mon remov
 SCENARIOS = {
     "apply": Scenario(start_first_apply, 0, "TAP", sample=1, changes_node=True),
     "verify": Scenario(start_verify, 0, "TAP", sample=4),
+    "cluster-verify": Scenario(start_cluster_verify, 0, "realm/staff", sample=2),
+    "cluster-secret": Scenario(start_secret, 0, "user/anna@pve", sample=1),
     "disks-guest": Scenario(start_pool_on_guest_disk, 78, "scsi1 of VM 100", _FORMATTING),
     "disks-volumes": Scenario(start_pool_on_volumes, 78, "shared/vm-101-disk-0", _FORMATTING),
     "change-isolated": Scenario(start_removal_of_isolated_node, 78, "must be done first", ("pvecm delnode *",)),
+    "change-guests": Scenario(start_removal_of_node_with_guest, 78, "has these guests", ("pvecm delnode *",)),
+    "change-cleanup": Scenario(start_cleanup_of_node_with_guest, 78, "still has guests", ("rm -rf *",)),
     "change-daemons": Scenario(start_removal_of_running_daemons, 78, "still running", _CEPH_REMOVALS),
     "change-purge": Scenario(start_purge_of_needed_osds, 78, "data is unavailable", _CEPH_REMOVALS),
     "update-guests": Scenario(start_update_with_immobile_guest, 78, "not confirmed", _GUEST_CHANGES),
     "update-reboot": Scenario(start_reboot_before_update, 78, "guests", _GUEST_CHANGES),
+    "update-locked": Scenario(start_update_beside_another, 78, "pve2 is being updated", ("apt-get -y *",)),
+    "update-sdn": Scenario(start_reboot_with_pending_sdn, 78, "not confirmed", _GUEST_CHANGES),
     "recovery-restore": Scenario(start_restore_beside_working_cluster, 78, "is working", ("systemctl stop *",)),
     "recovery-quorum": Scenario(start_quorum_without_running_node, 78, "is not off", ("pvecm expected *",)),
     "install-reboot": Scenario(start_reboot_with_running_guest, 78, "running guests", ("systemctl reboot*",)),

@@ -23,7 +23,7 @@ MOCKS = {
     "lvs": ":",
     "id": "echo 0",
     "hostname": "echo example.org",
-    "ssh-keyscan": """grep -s "^$3 " $box/keys""",
+    "ssh-keyscan": """grep "^$3 " $box/keys""",
     "poweroff": """sed -i "/$(cat $box/host)\\"/s/online\\": 1/online\\": 0/" $box/pve/.members""",
     "pvecm": """case "$1 $2" in
         'status ')
@@ -94,6 +94,7 @@ class MockCluster:
             )
             (folder / "bin" / name).chmod(0o755)
         (folder / "answers").write_text("")
+        (folder / "keys").write_text("")
         (folder / "calls").write_text("")
         moved = {
             "/etc/pve": str(self.pve),

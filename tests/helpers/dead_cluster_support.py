@@ -72,6 +72,7 @@ class MockNode:
         self.script = folder / DEAD_CLUSTER
         self.script.write_text(script, "utf-8")
         self.mock("id", "echo 0")
+        self.mock("ip", ":")
         self.mock("uname", "echo pve1")
         self.mock(
             "corosync-quorumtool",

@@ -9,6 +9,7 @@
 
 # run_guests: checks that the cluster can spare this node, then takes the guests off it.
 run_guests() {
+    watch_pmxcfs
     require_other_nodes
     require_quiet_cluster
     require_ceph_can_spare_node
@@ -48,6 +49,7 @@ run_guests() {
     # The packages have taken some of the space.
     space_problem=$(describe_kernel_space_problem)
     [ -z "$space_problem" ] || fail "$space_problem" '' "To cancel the update: $(format_command back)"
+    if lacks_answers; then fail "$unanswered_advice" '' "To cancel the update: $(format_command back)"; fi
     evacuate_guests "$plan"
     report_noted_guests get_evacuated_state
     print_marker 'done' guests
@@ -80,6 +82,7 @@ run_packages() {
 }
 
 run_reboot() {
+    watch_pmxcfs
     require_quiet_cluster
     require_ceph_can_spare_node
 {% if not by_rpm %}
@@ -109,6 +112,7 @@ run_reboot() {
             "To start them again and cancel the update: $(format_command back)"
     fi
     set_noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
+    if lacks_answers; then fail "$here was not rebooted. $unanswered_advice"; fi
     run systemctl reboot || exit 1
     say_as routine "When this node is up again, run here: $(format_command back)"
     exit 0
@@ -165,6 +169,10 @@ run_back() {
 {% if kernel_removers %}
     remove_old_kernels
 {% endif %}
+    # The notes may not have been read completely, and nothing else knows what remains to be done.
+    if [ -z "$force" ] && lacks_answers; then
+        fail "$unanswered_advice" '' "To end the update anyway: $(format_command 'back force')"
+    fi
     run rm -r "$lock_dir" || exit 1
     print_marker 'done' back
 }

@@ -7,7 +7,9 @@
     PVEGEN_MARKERS. #!}
 
 run_stop() {
+    watch_pmxcfs
     require_no_update
+    require_answers
     if [ -n "$stop_node" ]; then
         stop_this_node
     else
@@ -80,6 +82,7 @@ stop_this_node() {
     assessment=$(answer_assessment)
     require_no_obstacles "$assessment"
     require_ceph_ok_to_stop
+    accept_failed_queries # a Ceph that is down prevents no stop
     stop_plan=''
     if ! is_ha_suspended; then
         announce_step "$here" 'planning the migrations'
@@ -89,6 +92,7 @@ stop_this_node() {
     elif [ -n "$(list_running_guests)" ]; then
         refuse 'guests have started since HA was suspended. Run first: sh update.sh start'
     fi
+    require_answers
     confirm_node_stop "$stop_plan" "$assessment"
     save_script
     take_stop_lock "$here"
@@ -105,7 +109,9 @@ stop_this_node() {
     # The migrations may have taken hours.
     ceph_refusal=$(require_ceph_ok_to_stop 2>&1) || fail_to_stop "${ceph_refusal##*Nothing was changed: }"
     set_noout_of_node
+    accept_failed_queries # as above
     prevent_fencing
+    if lacks_answers; then fail_to_stop "$here was not powered off, because a query has failed."; fi
     power_off_this_node
 }
 

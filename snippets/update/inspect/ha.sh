@@ -195,7 +195,7 @@ fail_on_silent_ha() {
 }
 
 is_ha_queue_empty() {
-    ! grep -q -s . /etc/pve/ha/crm_commands
+    ha_commands=$(query_file /etc/pve/ha/crm_commands) && [ -z "$ha_commands" ]
 }
 
 # has_new_ha_status TIMESTAMP: whether the manager has finished another round since.

@@ -122,7 +122,7 @@ has_pending_sdn_changes() {
         set -- -size +0
     fi
     # Other files of this directory, such as ipams.cfg, take effect at once.
-    find /etc/pve/sdn -name '*.cfg' "$@" 2>/dev/null | grep -q -E '/(zones|vnets|subnets|controllers|fabrics)[.]cfg$'
+    query_tree /etc/pve/sdn -name '*.cfg' "$@" | grep -q -E '/(zones|vnets|subnets|controllers|fabrics)[.]cfg$'
 }
 
 # confirm_warnings WARNINGS: shows them, and asks unless all of them were confirmed earlier in this update.

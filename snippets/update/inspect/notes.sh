@@ -5,7 +5,7 @@ holds_update_lock() {
 }
 
 get_other_lock_holder() {
-    find "$lock_dir" -type f 2>/dev/null | sed 's/.*\///' | grep -v -x -F -e "$here"
+    query_tree "$lock_dir" | sed 's/.*\///' | grep -v -x -F -e "$here"
 }
 
 require_no_other_update() {
@@ -14,17 +14,17 @@ require_no_other_update() {
 }
 
 has_note() {
-    grep -q -s -x -F -e "$1" "$lock"
+    query_file "$lock" | grep -q -x -F -e "$1"
 }
 
 # list_notes KEY: prints the notes with this key, without it.
 list_notes() {
-    sed -n "s/^$1 //p" "$lock" 2>/dev/null
+    query_file "$lock" | sed -n "s/^$1 //p"
 }
 
 # list_noted_guests: prints "TOOL ID" for each guest that was running here.
 list_noted_guests() {
-    grep -s -x -E '(qm|pct) [0-9]+' "$lock"
+    query_file "$lock" | grep -x -E '(qm|pct) [0-9]+'
 }
 
 # has_changed maintenance|noout|ha-services|release: whether this update did that. pvegen 0.3.0 assumed all four.

@@ -23,7 +23,7 @@ require_no_update() {
 }
 
 list_updating_nodes() {
-    find "$lock_dir" -type f ! -name '*.stop' 2>/dev/null | sed 's/.*\///'
+    query_tree "$lock_dir" ! -name '*.stop' | sed 's/.*\///'
 }
 
 # require_no_shutdown: refuses while any node carries out "stop --all".

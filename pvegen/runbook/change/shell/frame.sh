@@ -21,9 +21,12 @@ refuse() {
 
 # run COMMAND...: prints the command, and runs it, unless a query has failed whose answer is needed.
 run() {
-    if has_unanswered_query; then return 1; fi
+    if lacks_answers; then return 1; fi
     printf '+ %s\n' "$*"
     "$@"
+    run_status=$?
+    watch_pmxcfs # the command may have restarted it
+    return "$run_status"
 }
 
 # step NUMBER AFTER CONSOLE RESULT KIND ARG...: lists or runs one step. A step is due if it is not done and step AFTER
@@ -57,7 +60,7 @@ update_state() {
         *)
             "is_done_$kind" "$@"
             done_status=$?
-            if has_unanswered_query; then
+            if lacks_answers; then
                 accept_failed_queries # steps that do not wait for this one can still run
                 state='?' undone="$undone $number" skipped='' result_details=''
                 [ -n "$due" ] || due=$number due_on=$console blockers=$unanswered_advice
@@ -76,7 +79,7 @@ update_state() {
 # list_blockers ARG...: prints what must be done before the current step.
 list_blockers() {
     found_blockers=$("list_blockers_$kind" "$@")
-    if has_unanswered_query; then found_blockers=$unanswered_advice; fi
+    if lacks_answers; then found_blockers=$unanswered_advice; fi
     printf '%s' "$found_blockers"
 }
 
@@ -94,7 +97,7 @@ do_step() {
     step_blockers=$(list_blockers "$@")
     [ -z "$step_blockers" ] || refuse "$step_blockers"
     "do_$kind" "$@"
-    if ! "is_done_$kind" "$@" || has_unanswered_query; then
+    if ! "is_done_$kind" "$@" || lacks_answers; then
         show_failed_queries
         echo "Step $number failed. Fix the problem shown above, then run it again." >&2
         exit 1
@@ -162,29 +165,24 @@ remove_qdevice() {
 # certificate yet, or one that is newer than this script.
 has_left() {
     certificate=/etc/pve/nodes/$1/pve-ssl.pem
-    ! is_member "$1" || [ ! -e "$certificate" ] || [ -n "$(find "$certificate" -newer "$0")" ]
+    ! is_member "$1" || [ ! -e "$certificate" ] || [ -n "$(query_tree "$certificate" -newer "$0")" ]
 }
 
-# is_reachable NODE: succeeds if the node answers a ping on any link. A node that corosync does not see may only be
+# is_reachable NODE: succeeds if the node responds on any link. A node that corosync does not see may only be
 # isolated, and still run its guests.
 is_reachable() {
     print_corosync_links <"$conf" | awk -v node="$1" '$1 "" == node { print $3 }' | {
         while read -r where; do
-            ! run_query ping -c 1 -W 1 "$where" >/dev/null || is_another_machine "$1" "$where" || exit 0
+            ! does_machine_respond "$where" </dev/null || is_another_machine "$1" "$where" || exit 0
         done
         exit 1
     }
 }
 
-# is_address_taken ADDRESS: a firewall may drop the ping, but the neighbour table then still has an entry.
-is_address_taken() {
-    run_query ping -c 1 -W 1 "$1" >/dev/null || run_query ip neigh show to "$1" | grep -q lladdr
-}
-
 # is_another_machine NODE ADDRESS: succeeds if none of the host keys at ADDRESS is known for NODE. The machine there is
 # then the node's replacement.
 is_another_machine() {
-    known=$(cat "/etc/pve/nodes/$1/ssh_known_hosts" 2>/dev/null; grep -s -w -e "$1" /etc/pve/priv/known_hosts)
+    known=$(query_file "/etc/pve/nodes/$1/ssh_known_hosts"; query_file /etc/pve/priv/known_hosts | grep -w -e "$1")
     offered_keys=$(try_query ssh-keyscan -T 3 "$2" | grep -o 'AAAA.*')
     [ -n "$known" ] && [ -n "$offered_keys" ] && ! printf '%s\n' "$known" | grep -q -F -e "$offered_keys"
 }
@@ -251,6 +249,8 @@ esac
 # All files of a bundle are dated 1980, so has_left would take every member for a new machine.
 [ "$(date -u -r "$0" +%Y)" -gt 1980 ] ||
     refuse 'This is the file of the bundle. Run its copy in /root, as CHANGE.md describes.'
+begin_queries
+watch_pmxcfs
 if [ -e /etc/corosync/authkey ] && [ -L /etc/pve/local ] && [ ! -e "$conf" ]; then
     refuse "The join of $host was interrupted. $(print_join_recovery "$host")"
 fi
@@ -259,7 +259,6 @@ if [ "$host" = "$standalone_node" ]; then
 elif [ ! -r "$conf" ] || [ -z "$(read_members)" ]; then
     refuse 'This node is not in a cluster, or pve-cluster is not running. Run the script on another node.'
 fi
-begin_queries
 # A first pass finds the nodes that leave, and the last link step that corosync.conf already reflects.
 is_first_pass=yes
 steps

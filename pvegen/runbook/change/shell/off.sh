@@ -6,7 +6,7 @@ is_done_off() {
     if is_member "$1"; then
         has_left "$1" || { ! is_up "$1" && ! is_reachable "$1"; }
     else
-        [ -z "${2:-}" ] || ! run_query ping -c 1 -W 1 "$2" >/dev/null
+        [ -z "${2:-}" ] || ! does_machine_respond "$2"
     fi
 }
 

@@ -32,7 +32,7 @@ get_members_ip_set() {
 has_implicit_management_set() {
     is_firewall_enabled && [ "$(get_members_ip_set)" = management ] || return 1
     [ -z "$(print_section firewall/cluster.fw '[IPSET management]')" ] &&
-        grep -q -s -i -e '^[[:blank:]]*nftables: *1' /etc/pve/nodes/*/host.fw
+        query_file /etc/pve/nodes/*/host.fw | grep -q -i -e '^[[:blank:]]*nftables: *1'
 }
 
 # get_trusted_subnet: prints the subnet that this node admits without a rule (local_network in PVE::Firewall), or nothing
@@ -80,7 +80,7 @@ list_blockers_prepare() {
     if [ "$host" = "$1" ]; then
         grep -q -s -w -F -e "$3" "$folder/$1.sh" ||
             echo "$folder/$1.sh is missing, or lacks the new address. Copy the new one from pvegen build."
-        is_own_address "$3" || ! is_address_taken "$3" || echo "Another machine has the address $3. Free it first."
+        is_own_address "$3" || ! does_machine_respond "$3" || echo "Another machine has the address $3. Free it first."
     elif [ -n "$asked" ]; then
         echo "This is $host; step $number must be run on $1."
     fi

@@ -6,7 +6,7 @@ is_done_reach() {
 list_blockers_reach() {
     for word do
         address=${word#*=} address=${address%=*}
-        is_address_taken "$address" ||
+        does_machine_respond "$address" ||
             {
                 echo "${word%%=*} does not have $address yet." \
                     "Run there: sh ${word%%=*}.sh apply --ask --only ${word##*=}"

@@ -11,7 +11,7 @@ revoke_root_keys() {
     [ -n "$unused_keys" ] || return 0
 
     # Status 1 of grep means that no line is left.
-    { grep -v -w -F -e "$unused_keys" "$cluster_keys" || [ "$?" = 1 ]; } >"$cluster_keys.new" &&
+    { run_query grep -v -w -F -e "$unused_keys" "$cluster_keys" || [ "$?" = 1 ]; } >"$cluster_keys.new" &&
         run mv "$cluster_keys.new" "$cluster_keys" && return
     rm -f "$cluster_keys.new"
     return 1
@@ -45,8 +45,8 @@ judge_root_keys() {
 
 # list_keys_named_after NODE: prints "FINGERPRINT KEY" for the comment root@NODE, with or without this node's domain.
 list_keys_named_after() {
-    [ -e "$cluster_keys" ] || return 0
-    read_authorized_keys <"$cluster_keys" | awk -v short="root@$1" -v full="root@$1.$(hostname -d 2>/dev/null)" '
+    full_name=$1.$(hostname -d 2>/dev/null)
+    query_file "$cluster_keys" | read_authorized_keys | awk -v short="root@$1" -v full="root@$full_name" '
         { fingerprint = $1; key = $5; comment = $NF }
         comment == short || comment == full { print fingerprint, key }'
 }

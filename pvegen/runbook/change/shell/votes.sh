@@ -64,6 +64,7 @@ regain_quorum() {
             quorate_seconds=$((quorate_seconds + 1))
         else
             quorate_seconds=0
+            accept_failed_queries # nothing may hold up the votes
             run pvecm expected "$1"
         fi
         [ "$quorate_seconds" -le 5 ] || return 0

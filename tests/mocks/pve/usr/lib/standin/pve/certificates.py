@@ -7,6 +7,7 @@ mock does not check whether the sandbox has faketime.
 import fcntl
 import os
 import subprocess
+import sys
 from pathlib import Path
 
 from . import scale
@@ -19,7 +20,11 @@ SCRATCH = "/run/standin"
 
 
 def _openssl(*words: str, stdin: str = "") -> str:
-    done = subprocess.run(["openssl", *words], input=stdin, capture_output=True, text=True, check=True)
+    """Shows the program's messages only if it fails (run_silent_cmd in PVE::Cluster::Setup)."""
+    done = subprocess.run(["openssl", *words], input=stdin, capture_output=True, text=True, check=False)
+    if done.returncode:
+        sys.stderr.write(done.stderr)
+    done.check_returncode()
     return done.stdout
 
 
