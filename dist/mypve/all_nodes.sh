@@ -601,6 +601,106 @@ outside_nodes='' joining_nodes=''
 # shellcheck disable=SC2016 # for the node's shell
 {
     greeting_program='
+    # limit_disk_query COMMAND...: runs the command for at most 30 seconds. A process that a dead disk blocks holds neither
+    # the pipes of this function, nor the locks and the log of a script (descriptors 7 to 9).
+    limit_disk_query() {
+        # shellcheck disable=SC2016 # for the inner shell
+        timeout 30 sh -c '\''
+            message=$(exec 2>&1; text=$("$@" 3>&-); status=$?; printf "%s\n" "$text" >&3; exit "$status")
+            status=$?
+            printf %s "$message" >&2
+            exit "$status"'\'' sh "$@" </dev/null 3>&1 7>&- 8>&- 9>&-
+    }
+
+    # run_query COMMAND...: runs a read-only program whose answer is needed, and returns its status. If it fails, the script
+    # shows its message, and neither changes anything nor reports a result that may depend on the answer.
+    run_query() {
+        observe_query needed "$@"
+    }
+
+    # observe_query needed|optional COMMAND...: the shell replaces its subshell by the program, so this starts no other.
+    observe_query() {
+        { query_message=$(shift && "$@" 2>&1 >&6 6>&-) && return 0; } 6>&1
+        record_query "$?" "$query_message" "$@"
+    }
+
+    # hide_messages COMMAND...: put it after run_query or try_query if the program gets a secret, or reads a secret file.
+    hide_messages() {
+        "$@" 2>/dev/null && return 0
+        set -- "$?"
+        echo '\''Its message is hidden, because it may quote a secret. Run the command manually to see it.'\'' >&2
+        return "$1"
+    }
+
+    # record_query STATUS MESSAGE needed|optional COMMAND...: records the query unless it has answered no. Returns STATUS.
+    # A script that records none gets the message of a needed query at once.
+    record_query() {
+        query_status=$1 query_text=$2 query_kind=$3
+        shift 3
+        while :; do
+            case $1 in
+                env | *=* | timeout | -k | [0-9]* | hide_messages | limit_disk_query) shift ;;
+                *) break ;;
+            esac
+        done
+        if is_negative_answer "$query_status" "$query_text" "$@"; then return "$query_status"; fi
+        if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+        if [ "$query_kind" = optional ] && ! command -v "$1" >/dev/null; then
+            : # the caller does without the program
+        elif [ -z "${query_log:-}" ]; then
+            if [ "$query_kind" = needed ]; then printf '\''%s\n'\'' "$query_text" >&2; fi
+        else
+            # An empty file can be created even if /run is full.
+            (
+                umask 077
+                printf '\''\001%s\n\002%s\n%s\n'\'' "$*" "$query_status" "$query_text" >>"$query_log.$query_kind"
+            ) 2>/dev/null
+        fi
+        return "$query_status"
+    }
+
+    # is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. A
+    # missing program has done so only if the objects that it is asked about cannot exist without it.
+    is_negative_answer() {
+        if ! command -v "$3" >/dev/null; then
+            case $3 in
+                lvs | vgs | pvs | zfs | zpool | zdb | ceph | qm | pct) return 0 ;;
+                dpkg* | rpm | udevadm | pveversion | pvesubscription) return 0 ;;
+                *) return 1 ;;
+            esac
+        fi
+        case $3:$1:$2 in
+            # The reader of its output has found what it needs, and has ended.
+            "$3":141:* | "$3":?:*Broken?pipe*) ;;
+            # These print no message for a negative answer. The status of the last two says whether there is quorum.
+            findmnt:1: | getent:2: | grep:1: | perl:1: | rpm:?: | rpm:??: | zdb:1: | corosync-quorumtool:?: | pvecm:?:) ;;
+            # rpm prints these on either output, by version; "-f" also answers for a missing file (rpmQueryVerify).
+            rpm:*:package*is?not?installed | rpm:1:file*not?owned?by* | rpm:1:*file?/*:?No?such?file?or?directory) ;;
+            systemctl:?:) [ "${4#is-}" != "$4" ] ;;
+            systemctl:1:Failed?to?get?unit?file?state*No?such?file?or?directory) ;;
+            systemctl:1:*not?a?native?service*) ;; # "is-enabled" for a disabled SysV script
+            # ceph exits with the error number: ENOENT, and EAGAIN or EBUSY for "ok-to-stop".
+            ceph:2:*ENOENT*) ;;
+            ceph:11:* | ceph:16:*) case "$*" in *'\'' ok-to-stop '\''*) ;; *) return 1 ;; esac ;;
+            dpkg-query:1:*) ;; # any other error has status 2
+            ip:*does?not?exist* | ip:*Cannot?find?device*) ;;
+            lsblk:32:* | lsblk:1:*not?a?block?device) ;;
+            ??s:5:*not?found* | ??s:5:*Failed?to?find* | lvs:5:*Invalid?path*) ;; # lvs, vgs and pvs
+            # LVM also cannot use a disk whose volume group it skips; see list_disk_users.
+            pvs:5:*Cannot?use* | pvs:5:*No?physical?volume?label*) ;;
+            openssl:1:*unexpected?eof?while?reading*) ;; # a server has answered, and has closed the connection
+            ping:1:* | ping:2:*unreachable* | ping:2:*not?known* | ping:2:*name?resolution*) ;;
+            ping:2:*No?route?to?host | ping:2:*No?address?associated*) ;;
+            ssh-keyscan:1:getaddrinfo*) ;; # like ping, for a name that does not resolve (tcpconnect in ssh-keyscan.c)
+            ssh-keyscan:1: | ssh-keyscan:1:connect* | ssh-keyscan:1:write* | ssh-keyscan:1:read*) ;; # there is no server
+            zdb:2: | zdb:2:failed?to?unpack?label*) ;; # the disk has no label (dump_label in zdb.c)
+            zfs:1:*does?not?exist* | zpool:1:*no?such?pool* | zpool:1:*no?pools?available*) ;;
+            # Without the kernel module, there is no pool (libzfs_error_init).
+            z*:1:*ZFS?module* | z*:1:*/dev/zfs?and?/proc/self/mounts*) ;;
+            *) return 1 ;;
+        esac
+    }
+
     # awk_access_items: is_access_item returns whether a step'\''s record of this name gives access. A user'\''s permission to log
     # in, which "enable = false" takes away, is the item "user/NAME/enabled".
     # shellcheck disable=SC2016 # awk text
@@ -620,10 +720,10 @@ outside_nodes='' joining_nodes=''
         if [ ! -f "$removal_names" ] && [ ! -f "$removal_dates" ]; then return 0; fi
         [ -f "$removal_names" ] || removal_names=/dev/null
         [ -f "$removal_dates" ] || removal_dates=/dev/null
-        awk "$awk_access_items"'\''
+        run_query awk "$awk_access_items"'\''
             list_time != "" { $1 = list_time }
             NF == 3 && $1 ~ /^[0-9]+$/ && is_access_item($2, $3) && !seen[$2, $3]++
-        '\'' "$removal_dates" list_time="$(stat -c %Y "$removal_names")" "$removal_names"
+        '\'' "$removal_dates" list_time="$(run_query stat -c %Y "$removal_names")" "$removal_names"
     }
 
     # Prints the UID of the login and the node'\''s state. A machine that has never been in a cluster has no corosync key.
@@ -674,7 +774,7 @@ outside_nodes='' joining_nodes=''
     # Keys are printed with underscores, which Ceph treats like spaces and hyphens.
     read_ceph_conf() {
         [ -r /etc/pve/ceph.conf ] || return 0
-        awk '\''
+        run_query awk '\''
             { sub(/#.*/, ""); $1 = $1 }
             /^\[/ {
                 gsub(/^\[| |\].*/, "")
@@ -739,18 +839,23 @@ outside_nodes='' joining_nodes=''
     }
 
     # record_query STATUS MESSAGE needed|optional COMMAND...: records the query unless it has answered no. Returns STATUS.
+    # A script that records none gets the message of a needed query at once.
     record_query() {
         query_status=$1 query_text=$2 query_kind=$3
         shift 3
-        if [ -z "${query_log:-}" ]; then return "$query_status"; fi
         while :; do
             case $1 in
                 env | *=* | timeout | -k | [0-9]* | hide_messages | limit_disk_query) shift ;;
                 *) break ;;
             esac
         done
-        if ! is_negative_answer "$query_status" "$query_text" "$@"; then
-            if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+        if is_negative_answer "$query_status" "$query_text" "$@"; then return "$query_status"; fi
+        if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+        if [ "$query_kind" = optional ] && ! command -v "$1" >/dev/null; then
+            : # the caller does without the program
+        elif [ -z "${query_log:-}" ]; then
+            if [ "$query_kind" = needed ]; then printf '\''%s\n'\'' "$query_text" >&2; fi
+        else
             # An empty file can be created even if /run is full.
             (
                 umask 077
@@ -760,10 +865,16 @@ outside_nodes='' joining_nodes=''
         return "$query_status"
     }
 
-    # is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. So has
-    # one that is not installed; status 127 alone could also mean a missing library.
+    # is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. A
+    # missing program has done so only if the objects that it is asked about cannot exist without it.
     is_negative_answer() {
-        command -v "$3" >/dev/null || return 0
+        if ! command -v "$3" >/dev/null; then
+            case $3 in
+                lvs | vgs | pvs | zfs | zpool | zdb | ceph | qm | pct) return 0 ;;
+                dpkg* | rpm | udevadm | pveversion | pvesubscription) return 0 ;;
+                *) return 1 ;;
+            esac
+        fi
         case $3:$1:$2 in
             # The reader of its output has found what it needs, and has ended.
             "$3":141:* | "$3":?:*Broken?pipe*) ;;
@@ -775,11 +886,13 @@ outside_nodes='' joining_nodes=''
             systemctl:1:Failed?to?get?unit?file?state*No?such?file?or?directory) ;;
             systemctl:1:*not?a?native?service*) ;; # "is-enabled" for a disabled SysV script
             # ceph exits with the error number: ENOENT, and EAGAIN or EBUSY for "ok-to-stop".
-            ceph:2:*ENOENT* | ceph:11:* | ceph:16:*) ;;
+            ceph:2:*ENOENT*) ;;
+            ceph:11:* | ceph:16:*) case "$*" in *'\'' ok-to-stop '\''*) ;; *) return 1 ;; esac ;;
             dpkg-query:1:*) ;; # any other error has status 2
             ip:*does?not?exist* | ip:*Cannot?find?device*) ;;
             lsblk:32:* | lsblk:1:*not?a?block?device) ;;
             ??s:5:*not?found* | ??s:5:*Failed?to?find* | lvs:5:*Invalid?path*) ;; # lvs, vgs and pvs
+            # LVM also cannot use a disk whose volume group it skips; see list_disk_users.
             pvs:5:*Cannot?use* | pvs:5:*No?physical?volume?label*) ;;
             openssl:1:*unexpected?eof?while?reading*) ;; # a server has answered, and has closed the connection
             ping:1:* | ping:2:*unreachable* | ping:2:*not?known* | ping:2:*name?resolution*) ;;
@@ -1064,13 +1177,121 @@ detached_node='' has_new_member='' admitting_member=''
 
     # read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
     read_members() {
-        [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+        [ -r /etc/pve/.members ] && query_file /etc/pve/.members | parse_members
     }
 
     # list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
     list_member_nodes() {
         read_members | awk -v wanted="${1:-}" '\''
             $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'\''
+    }
+
+    # limit_disk_query COMMAND...: runs the command for at most 30 seconds. A process that a dead disk blocks holds neither
+    # the pipes of this function, nor the locks and the log of a script (descriptors 7 to 9).
+    limit_disk_query() {
+        # shellcheck disable=SC2016 # for the inner shell
+        timeout 30 sh -c '\''
+            message=$(exec 2>&1; text=$("$@" 3>&-); status=$?; printf "%s\n" "$text" >&3; exit "$status")
+            status=$?
+            printf %s "$message" >&2
+            exit "$status"'\'' sh "$@" </dev/null 3>&1 7>&- 8>&- 9>&-
+    }
+
+    # run_query COMMAND...: runs a read-only program whose answer is needed, and returns its status. If it fails, the script
+    # shows its message, and neither changes anything nor reports a result that may depend on the answer.
+    run_query() {
+        observe_query needed "$@"
+    }
+
+    # query_file PATH...: prints those of the files that exist. A file in /etc/pve can fail at any time, as while
+    # pve-cluster restarts, and must not pass for an empty one.
+    query_file() {
+        for queried_file in "$@"; do
+            if [ -e "$queried_file" ]; then run_query cat "$queried_file" || return; fi
+        done
+    }
+
+    # observe_query needed|optional COMMAND...: the shell replaces its subshell by the program, so this starts no other.
+    observe_query() {
+        { query_message=$(shift && "$@" 2>&1 >&6 6>&-) && return 0; } 6>&1
+        record_query "$?" "$query_message" "$@"
+    }
+
+    # hide_messages COMMAND...: put it after run_query or try_query if the program gets a secret, or reads a secret file.
+    hide_messages() {
+        "$@" 2>/dev/null && return 0
+        set -- "$?"
+        echo '\''Its message is hidden, because it may quote a secret. Run the command manually to see it.'\'' >&2
+        return "$1"
+    }
+
+    # record_query STATUS MESSAGE needed|optional COMMAND...: records the query unless it has answered no. Returns STATUS.
+    # A script that records none gets the message of a needed query at once.
+    record_query() {
+        query_status=$1 query_text=$2 query_kind=$3
+        shift 3
+        while :; do
+            case $1 in
+                env | *=* | timeout | -k | [0-9]* | hide_messages | limit_disk_query) shift ;;
+                *) break ;;
+            esac
+        done
+        if is_negative_answer "$query_status" "$query_text" "$@"; then return "$query_status"; fi
+        if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+        if [ "$query_kind" = optional ] && ! command -v "$1" >/dev/null; then
+            : # the caller does without the program
+        elif [ -z "${query_log:-}" ]; then
+            if [ "$query_kind" = needed ]; then printf '\''%s\n'\'' "$query_text" >&2; fi
+        else
+            # An empty file can be created even if /run is full.
+            (
+                umask 077
+                printf '\''\001%s\n\002%s\n%s\n'\'' "$*" "$query_status" "$query_text" >>"$query_log.$query_kind"
+            ) 2>/dev/null
+        fi
+        return "$query_status"
+    }
+
+    # is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. A
+    # missing program has done so only if the objects that it is asked about cannot exist without it.
+    is_negative_answer() {
+        if ! command -v "$3" >/dev/null; then
+            case $3 in
+                lvs | vgs | pvs | zfs | zpool | zdb | ceph | qm | pct) return 0 ;;
+                dpkg* | rpm | udevadm | pveversion | pvesubscription) return 0 ;;
+                *) return 1 ;;
+            esac
+        fi
+        case $3:$1:$2 in
+            # The reader of its output has found what it needs, and has ended.
+            "$3":141:* | "$3":?:*Broken?pipe*) ;;
+            # These print no message for a negative answer. The status of the last two says whether there is quorum.
+            findmnt:1: | getent:2: | grep:1: | perl:1: | rpm:?: | rpm:??: | zdb:1: | corosync-quorumtool:?: | pvecm:?:) ;;
+            # rpm prints these on either output, by version; "-f" also answers for a missing file (rpmQueryVerify).
+            rpm:*:package*is?not?installed | rpm:1:file*not?owned?by* | rpm:1:*file?/*:?No?such?file?or?directory) ;;
+            systemctl:?:) [ "${4#is-}" != "$4" ] ;;
+            systemctl:1:Failed?to?get?unit?file?state*No?such?file?or?directory) ;;
+            systemctl:1:*not?a?native?service*) ;; # "is-enabled" for a disabled SysV script
+            # ceph exits with the error number: ENOENT, and EAGAIN or EBUSY for "ok-to-stop".
+            ceph:2:*ENOENT*) ;;
+            ceph:11:* | ceph:16:*) case "$*" in *'\'' ok-to-stop '\''*) ;; *) return 1 ;; esac ;;
+            dpkg-query:1:*) ;; # any other error has status 2
+            ip:*does?not?exist* | ip:*Cannot?find?device*) ;;
+            lsblk:32:* | lsblk:1:*not?a?block?device) ;;
+            ??s:5:*not?found* | ??s:5:*Failed?to?find* | lvs:5:*Invalid?path*) ;; # lvs, vgs and pvs
+            # LVM also cannot use a disk whose volume group it skips; see list_disk_users.
+            pvs:5:*Cannot?use* | pvs:5:*No?physical?volume?label*) ;;
+            openssl:1:*unexpected?eof?while?reading*) ;; # a server has answered, and has closed the connection
+            ping:1:* | ping:2:*unreachable* | ping:2:*not?known* | ping:2:*name?resolution*) ;;
+            ping:2:*No?route?to?host | ping:2:*No?address?associated*) ;;
+            ssh-keyscan:1:getaddrinfo*) ;; # like ping, for a name that does not resolve (tcpconnect in ssh-keyscan.c)
+            ssh-keyscan:1: | ssh-keyscan:1:connect* | ssh-keyscan:1:write* | ssh-keyscan:1:read*) ;; # there is no server
+            zdb:2: | zdb:2:failed?to?unpack?label*) ;; # the disk has no label (dump_label in zdb.c)
+            zfs:1:*does?not?exist* | zpool:1:*no?such?pool* | zpool:1:*no?pools?available*) ;;
+            # Without the kernel module, there is no pool (libzfs_error_init).
+            z*:1:*ZFS?module* | z*:1:*/dev/zfs?and?/proc/self/mounts*) ;;
+            *) return 1 ;;
+        esac
     }
 
     # On a member, authorized_keys is a link to a file that all members share. A temporary key'\''s comment is "pvegen ID on
@@ -3908,7 +4129,7 @@ list_ceph_monitors() {
 # Keys are printed with underscores, which Ceph treats like spaces and hyphens.
 read_ceph_conf() {
     [ -r /etc/pve/ceph.conf ] || return 0
-    awk '
+    run_query awk '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ {
             gsub(/^\[| |\].*/, "")
@@ -4054,7 +4275,7 @@ parse_members() {
 
 # read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
 read_members() {
-    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+    [ -r /etc/pve/.members ] && query_file /etc/pve/.members | parse_members
 }
 
 # list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
@@ -4096,6 +4317,19 @@ run_query() {
     observe_query needed "$@"
 }
 
+# query_file PATH...: prints those of the files that exist. A file in /etc/pve can fail at any time, as while
+# pve-cluster restarts, and must not pass for an empty one.
+query_file() {
+    for queried_file in "$@"; do
+        if [ -e "$queried_file" ]; then run_query cat "$queried_file" || return; fi
+    done
+}
+
+# query_tree PATH [TEST...]: prints the files at or below the path that pass these tests of find, if the path exists.
+query_tree() {
+    if [ -e "$1" ]; then run_query find "$@" -type f; fi
+}
+
 # observe_query needed|optional COMMAND...: the shell replaces its subshell by the program, so this starts no other.
 observe_query() {
     { query_message=$(shift && "$@" 2>&1 >&6 6>&-) && return 0; } 6>&1
@@ -4111,18 +4345,23 @@ hide_messages() {
 }
 
 # record_query STATUS MESSAGE needed|optional COMMAND...: records the query unless it has answered no. Returns STATUS.
+# A script that records none gets the message of a needed query at once.
 record_query() {
     query_status=$1 query_text=$2 query_kind=$3
     shift 3
-    if [ -z "${query_log:-}" ]; then return "$query_status"; fi
     while :; do
         case $1 in
             env | *=* | timeout | -k | [0-9]* | hide_messages | limit_disk_query) shift ;;
             *) break ;;
         esac
     done
-    if ! is_negative_answer "$query_status" "$query_text" "$@"; then
-        if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if is_negative_answer "$query_status" "$query_text" "$@"; then return "$query_status"; fi
+    if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if [ "$query_kind" = optional ] && ! command -v "$1" >/dev/null; then
+        : # the caller does without the program
+    elif [ -z "${query_log:-}" ]; then
+        if [ "$query_kind" = needed ]; then printf '%s\n' "$query_text" >&2; fi
+    else
         # An empty file can be created even if /run is full.
         (
             umask 077
@@ -4132,10 +4371,16 @@ record_query() {
     return "$query_status"
 }
 
-# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. So has
-# one that is not installed; status 127 alone could also mean a missing library.
+# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. A
+# missing program has done so only if the objects that it is asked about cannot exist without it.
 is_negative_answer() {
-    command -v "$3" >/dev/null || return 0
+    if ! command -v "$3" >/dev/null; then
+        case $3 in
+            lvs | vgs | pvs | zfs | zpool | zdb | ceph | qm | pct) return 0 ;;
+            dpkg* | rpm | udevadm | pveversion | pvesubscription) return 0 ;;
+            *) return 1 ;;
+        esac
+    fi
     case $3:$1:$2 in
         # The reader of its output has found what it needs, and has ended.
         "$3":141:* | "$3":?:*Broken?pipe*) ;;
@@ -4147,11 +4392,13 @@ is_negative_answer() {
         systemctl:1:Failed?to?get?unit?file?state*No?such?file?or?directory) ;;
         systemctl:1:*not?a?native?service*) ;; # "is-enabled" for a disabled SysV script
         # ceph exits with the error number: ENOENT, and EAGAIN or EBUSY for "ok-to-stop".
-        ceph:2:*ENOENT* | ceph:11:* | ceph:16:*) ;;
+        ceph:2:*ENOENT*) ;;
+        ceph:11:* | ceph:16:*) case "$*" in *' ok-to-stop '*) ;; *) return 1 ;; esac ;;
         dpkg-query:1:*) ;; # any other error has status 2
         ip:*does?not?exist* | ip:*Cannot?find?device*) ;;
         lsblk:32:* | lsblk:1:*not?a?block?device) ;;
         ??s:5:*not?found* | ??s:5:*Failed?to?find* | lvs:5:*Invalid?path*) ;; # lvs, vgs and pvs
+        # LVM also cannot use a disk whose volume group it skips; see list_disk_users.
         pvs:5:*Cannot?use* | pvs:5:*No?physical?volume?label*) ;;
         openssl:1:*unexpected?eof?while?reading*) ;; # a server has answered, and has closed the connection
         ping:1:* | ping:2:*unreachable* | ping:2:*not?known* | ping:2:*name?resolution*) ;;
@@ -4224,17 +4471,17 @@ read_removed_access() {
     if [ ! -f "$removal_names" ] && [ ! -f "$removal_dates" ]; then return 0; fi
     [ -f "$removal_names" ] || removal_names=/dev/null
     [ -f "$removal_dates" ] || removal_dates=/dev/null
-    awk "$awk_access_items"'
+    run_query awk "$awk_access_items"'
         list_time != "" { $1 = list_time }
         NF == 3 && $1 ~ /^[0-9]+$/ && is_access_item($2, $3) && !seen[$2, $3]++
-    ' "$removal_dates" list_time="$(stat -c %Y "$removal_names")" "$removal_names"
+    ' "$removal_dates" list_time="$(run_query stat -c %Y "$removal_names")" "$removal_names"
 }
 
 # print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
 # spaces.
 print_section() {
     [ -f "/etc/pve/$1" ] || return 0
-    awk -v section="$2" '
+    run_query awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }
         inside && /./' "/etc/pve/$1"
@@ -4287,7 +4534,7 @@ awk_tap='
 
 # is_update_unfinished: returns whether update.sh has begun an update, an upgrade or a stop, and has not ended it.
 is_update_unfinished() {
-    [ -e /etc/pve/pvegen-upgrade ] || [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ]
+    [ -e /etc/pve/pvegen-upgrade ] || [ -n "$(query_tree /etc/pve/pvegen-update)" ]
 }
 
 # is_update_script FILE: returns whether it is the update.sh of any pvegen release.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e53c2123294fb63743861f1b3d95aa2caf7718469c84718a8c63147fddaef2b7'
+digest='41ae5ee6135eca7efba6db52ba1678c951be4654a8821f775897ed1788bc6f81'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -2995,7 +2995,7 @@ remove_file() {
 # ---------------------------------------------------------------------------
 # Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health e8551597fe48dca39032bf8869e1878a3f39f305777e520cbfaaf746db5da7dd
+# CHAPTER ha-health 450dd9f25b8eb83e2c6f53f744e19f63ba1a42870c39e980ae63215d955d8b59
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
@@ -3070,8 +3070,8 @@ END
 # is_ha_suspended_by_pvegen: returns whether update.sh or change.sh is at work. The marker of change.sh expires after a
 # day, because it stays if HA is armed manually.
 is_ha_suspended_by_pvegen() {
-    [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ] ||
-        [ -n "$(find /etc/pve/pvegen-ha-suspended -mmin -1440 2>/dev/null)" ]
+    [ -n "$(query_tree /etc/pve/pvegen-update)" ] ||
+        [ -n "$(query_tree /etc/pve/pvegen-ha-suspended -mmin -1440)" ]
 }
 
 # report_suspended_ha: reports a disarmed HA, and each online node in maintenance mode. Both survive a reboot.
@@ -3825,7 +3825,7 @@ is_api_port_rejected() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 63c395c9e96e2865675f217b17432f5b4e0086bb749bddf258e57333726ae77c
+# CHAPTER objects 7f5b28c23b2bc23e9823855cd0f161541e4b7f9ce130d44c137c7543310ea1ce
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -4662,7 +4662,8 @@ cluster_values() {
 # print_object_values OBJECT [KEY]: does the work of cluster_values. It normalizes the records of the shared readers.
 print_object_values() {
     # shellcheck disable=SC2016 # awk text
-    sections=$awk_sections'{ print SectionType, SectionId, Key, Value }' users=$awk_users'{ print }' perl -e '
+    run_query env sections="$awk_sections"'{ print SectionType, SectionId, Key, Value }' \
+        users="$awk_users"'{ print }' perl -e '
         my ($root, $version, $wanted, $only) = @ARGV;
         my ($kind, $name) = $wanted =~ m{^(.*?\.cfg|[^/:]+)(?:[/:](.*))?};
         my %files = (storage => "storage.cfg", realm => "domains.cfg", job => "jobs.cfg", sync => "jobs.cfg",
@@ -5882,7 +5883,7 @@ record_san_paths() {
 # also activates any pending interfaces.new, and does not report its result.
 # $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
 # $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
-# CHAPTER sdn 1a82add6e28174d1d540247cd0f9ab2d2acf344b7b50d0ec0af2718a1b2e046f
+# CHAPTER sdn 0ab532d24c24f416f57e8e40f0412201f576662f39e72ae3ba949fc4bde5c254
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
@@ -6116,9 +6117,9 @@ list_changed_sdn_objects() {
 # IPAM and DNS settings need no activation (compile_running_cfg in PVE::Network::SDN).
 list_other_changed_sdn_files() {
     if [ -e /etc/pve/sdn/.running-config ]; then
-        find /etc/pve/sdn -name '*.cfg' -newer /etc/pve/sdn/.running-config
+        query_tree /etc/pve/sdn -name '*.cfg' -newer /etc/pve/sdn/.running-config
     else
-        find /etc/pve/sdn -name '*.cfg' -size +0 2>/dev/null
+        query_tree /etc/pve/sdn -name '*.cfg' -size +0
     fi | sed -E '/\/(controllers|zones|vnets|subnets|ipams|dns)[.]cfg$/d; s|.*/|draft sdn/|'
 }
 
@@ -6272,7 +6273,7 @@ save_unsafe_keys() {
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 641af9e7b7fe6b6781aba68a0a13ffabf4bf47585aa1a224fa4030b36397ad4a
+# CHAPTER storage-health 4112112b781096ed04e7ef7b7129605c66354dd60429d4b6f131a26705d82ce1
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -6370,7 +6371,7 @@ has_storage_state() {
 # (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
 # purpose and is-written is not given.
 find_written_directory() {
-    awk -v id="$1" -v is_written="${2:-}" "$awk_sections"'
+    run_query awk -v id="$1" -v is_written="${2:-}" "$awk_sections"'
         SectionId == id && !(Key in option) { option[Key] = Value }
         END {
             if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit
@@ -6683,7 +6684,7 @@ list_time_rejections() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-load_corosync_conf 34efa32a8411ad351263fa116e0123d5183c56df13ff60f5d79dfdb4ae09c425
+# CHAPTER shared-load_corosync_conf 659f719e079411ce264ccd2b997ca2834441c43059110c8dd32546748ff776d0
 
 # load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):
 #   corosync_cluster  the name of the cluster
@@ -6693,7 +6694,7 @@ list_time_rejections() {
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 load_corosync_conf() {
-    parse_corosync_conf "$(remove_blanks)"
+    parse_corosync_conf "$(run_query remove_blanks)"
 }
 
 # ---------------------------------------------------------------------------
@@ -6822,7 +6823,7 @@ awk_properties='
 '
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-print_guest_lines 5e5b0b634e651448b02334ba5db4963a2e505617979f5d6fc203e57b5212c5f9
+# CHAPTER shared-print_guest_lines 8208a5ee91ffdcceb13ee2f8322f7b72f62c5705181f398842bbf4ece04f28f8
 
 # print_guest_lines FILE...: prints the input of awk_guests for those of the files that exist. It fails if one of them
 # cannot be read.
@@ -6832,15 +6833,7 @@ print_guest_lines() {
         if [ -e "$guest_file" ]; then set -- "$@" "$guest_file"; fi
     done
     # The exit status of grep is 1 if there are no lines.
-    grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
-}
-
-# ---------------------------------------------------------------------------
-# CHAPTER shared-list_guest_configs b8fd919eca5c64a2885de0fb701df2770f331e600b5bfce87d246d8e09c35b5b
-
-# list_guest_configs NODE: prints the configuration files of the node's guests.
-list_guest_configs() {
-    find "/etc/pve/nodes/$1/qemu-server" "/etc/pve/nodes/$1/lxc" -name '*.conf' 2>/dev/null | sort
+    run_query grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
 }
 
 # ---------------------------------------------------------------------------
@@ -6916,13 +6909,13 @@ list_boot_guests() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-read_ha_resources f80570521dd3dda0d7fde7ccbe6afa052695b3a70e29bfe0595f3200c6ac3c26
+# CHAPTER shared-read_ha_resources 79a8b697fa372c5071c23cc31c8856fa531930b01ce4ba36eac19be2ecf31523
 
 # read_ha_resources: prints "SID STATE GROUP" for each resource, as in "vm:100 started -". STATE is the requested one;
 # "enabled" is an alias of the default, "started" (checked_resources_config).
 read_ha_resources() {
     [ -r /etc/pve/ha/resources.cfg ] || return 0
-    awk "$awk_sections"'
+    run_query awk "$awk_sections"'
         { sid = SectionType ":" SectionId }
         Key == "" { sids[++count] = sid }
         !((sid, Key) in option) { option[sid, Key] = Value }
@@ -7139,12 +7132,12 @@ flatten_json() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-read_json f345f41f2ea5e819f0445377a4f3384507f30e625516f92dede24a9bc7557bb0
+# CHAPTER shared-read_json ec2cb0d869b918a2bc1cfbf530d4ae3b647785c1ae912980f42622a4fd52bd92
 
-# read_json FILE: prints the file as flatten_json does, or fails silently.
+# read_json FILE: prints the file as flatten_json does, or fails. A missing file is no failed query.
 read_json() {
     # One read: in /etc/pve a second one may get the end of a newer version.
-    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
+    [ -e "$1" ] && run_query dd if="$1" bs=1M count=1 | flatten_json
 }
 
 # ---------------------------------------------------------------------------
@@ -7738,22 +7731,23 @@ awk_san_users='
 '
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-read_sections 13558e9809009634baf8db69655a659fdbcdd9d3edfa20e29d2d9fb5320a77ed
+# CHAPTER shared-read_sections a6642db453ea7dcbe7cc4b7d65f07575be5b90edb290dc92aca193d93146854f
 
 # read_sections FILE: prints "ID TYPE" for each section, followed by "ID TYPE KEY VALUE" for each of its options. A
 # missing file has no sections.
 read_sections() {
     [ -r "$1" ] || return 0
-    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+    run_query awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_cron_jobs 09bff5de2fa8dd261f172befca5f16171f9e468ac0ceac079cc9363ba3e9df67
+# CHAPTER shared-list_cron_jobs d8df62b73c2537245f76536457ce890367803204593b7817010223b53bfaf751
 
 # list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
 # "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
 list_cron_jobs() {
-    perl -ne '
+    [ -e /etc/pve/vzdump.cron ] || return 0
+    run_query perl -ne '
         my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
         printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
         # What follows the command, such as a call of a monitoring URL, may be secret.
@@ -7761,15 +7755,15 @@ list_cron_jobs() {
         print "\t$1 $+\n" while $words =~ s/--(\S+) (?:\047([^\047]*)\047(?!\S)|(\S+))//;
         $words =~ tr/\047//d;
         my @guests = grep { /^\d+$/ } split /[\s,]+/, $words;
-        print "\tvmid ", join(",", @guests), "\n" if @guests' /etc/pve/vzdump.cron 2>/dev/null
+        print "\tvmid ", join(",", @guests), "\n" if @guests' /etc/pve/vzdump.cron
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-read_storages 6e4d2f3385911d15dda773765fcfdcd9a483262aea0f2ee22d5de0f57872ba35
+# CHAPTER shared-read_storages d50910095a01b6c43f8b40b5018e8a0b267ebf793386a5e02c85832bcd70646f
 
 # read_storages: prints the records of parse_storages for this cluster.
 read_storages() {
-    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+    query_file /etc/pve/storage.cfg | parse_storages
 }
 
 # ---------------------------------------------------------------------------
@@ -7797,7 +7791,7 @@ parse_storages() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-read_guest_storages ceafb58a2901bf6866d0191b1a22e1e4bd8e6b5b0868ab3883111ec4746ec271
+# CHAPTER shared-read_guest_storages ad489e0608395d3def21cb35362785dd0da924c24b4f1c42e4ccfa57faa51e58
 
 # read_guest_storages FILE...: prints the records of read_storages. For a storage of an unknown type that one of these
 # guest configurations names, it asks Proxmox VE whether it is shared. That takes a second.
@@ -7806,7 +7800,7 @@ read_guest_storages() {
         case $listed_shared:$listed_type in
             1:* | *:dir | *:btrfs | *:lvm | *:lvmthin | *:zfspool) ;;
             *)
-                if grep -q -s -F -e "$listed_id:" /dev/null "$@" && is_shared_by_api "$listed_id"; then
+                if query_file "$@" | grep -q -F -e "$listed_id:" && is_shared_by_api "$listed_id"; then
                     listed_shared=1
                 fi
                 ;;
@@ -7844,7 +7838,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 3f23f3c703ed39c34e354f6af0701aa9a38f54ee5f9e6ba44daac35b792dbfe2
+# RUNTIME 0.16.0 etcnet f37ca61b9f010e3c34768e7009a66d592e0b3e632c346e97fc92dbb5849140d5
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12864,6 +12858,16 @@ need() {
     fi
 }
 
+# retest_requirements STEP-FUNCTION: tests the step's requirements again if this apply has already changed the node.
+# Until pve-cluster has started and the node's name resolves, some of them have nothing to judge.
+retest_requirements() {
+    if [ "$phase" != want ] || ! is_applying || [ "$changes" = 0 ]; then return 0; fi
+    phase=need
+    "$1"
+    phase=want
+    if [ "$points_bad" != 0 ]; then stop 'a requirement is not met, which only the earlier steps have revealed'; fi
+}
+
 # leave_to_people [--fault ID TEXT] CONDITION TASK ADVICE COMMAND...: reports a manual task unless the command succeeds.
 # Only verify fails on it.
 leave_to_people() {
@@ -13217,9 +13221,11 @@ is_written_by_other_step() {
 
 # is_needed_by_guests STEP: returns whether this node's guests need the step's services, and reports that as a failure.
 is_needed_by_guests() {
-    guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
-    if [ -z "$guests" ] || ! is_word "$1" 'services create join manager'; then return 1; fi
+    is_word "$1" 'services create join manager' || return 1
+    guests=$(list_guest_configs "$node" && query_tree /run/qemu-server -name '*.pid')
+    if [ -z "$guests" ] && ! has_unanswered_query; then return 1; fi
     failed --fault "rollback.guests|guests=$guests" "the services were not stopped, because this node has guests: $guests" help 'Migrate or remove the guests of this node, then run rollback again.'
+    return 0
 }
 
 # report_kept LINES: reports the paths and units of a step that are kept for the cluster, if any.
@@ -23841,7 +23847,7 @@ describe_remove_time_servers() {
 # marker alone proves nothing, because the last node may have been reinstalled, removed or upgraded manually.
 is_upgrade_under_way() {
     [ -e /etc/pve/pvegen-upgrade ] || return 1
-    if [ -n "$(find /etc/pve/pvegen-update -type f ! -name '*.stop' 2>/dev/null)" ]; then return 0; fi
+    if [ -n "$(query_tree /etc/pve/pvegen-update ! -name '*.stop')" ]; then return 0; fi
     if ! has_answer majors; then
         member_majors=$(list_member_majors | sort -u)
         remember_answer majors
@@ -24451,8 +24457,9 @@ print_encoded_user_entries() {
 
 # has_unapplied_sdn_files: returns whether an SDN configuration file has changed since the last activation.
 has_unapplied_sdn_files() {
-    [ -n "$(find /etc/pve/sdn -name '*.cfg' ! -name ipams.cfg ! -name dns.cfg \
-        -newer /etc/pve/sdn/.running-config 2>/dev/null)" ]
+    [ -e /etc/pve/sdn/.running-config ] || return 1
+    [ -n "$(query_tree /etc/pve/sdn -name '*.cfg' ! -name ipams.cfg ! -name dns.cfg \
+        -newer /etc/pve/sdn/.running-config)" ]
 }
 
 # find_dropped_objects: sets $dropped_objects to the verdicts "access NAME" and "stays NAME", for the output, the plan
@@ -24668,8 +24675,7 @@ has_described_record() {
 
 # print_described_record: prints the record, with the lines that the store keeps while /etc/pve is read-only.
 print_described_record() {
-    if [ -f "$described_record" ]; then cat "$described_record" || return 1; fi
-    if [ -f "$state_dir/described" ]; then cat "$state_dir/described"; fi
+    query_file "$described_record" "$state_dir/described"
 }
 
 # read_described_lines KEYWORD: prints the record's lines with this keyword, without the keyword.
@@ -25541,8 +25547,8 @@ is_needed_unit() {
 # is_nftables_firewall_used: returns whether the firewall is enabled, and this node has the option nftables.
 # pve-firewall then loads no rules (update in PVE::Firewall).
 is_nftables_firewall_used() {
-    grep -q -s -i -e '^[[:blank:]]*enable: *[1-9]' /etc/pve/firewall/cluster.fw &&
-        grep -q -s -i -e '^[[:blank:]]*nftables: *1' "/etc/pve/nodes/$node/host.fw"
+    query_file /etc/pve/firewall/cluster.fw | grep -q -i -e '^[[:blank:]]*enable: *[1-9]' &&
+        query_file "/etc/pve/nodes/$node/host.fw" | grep -q -i -e '^[[:blank:]]*nftables: *1'
 }
 
 # describe_restore_unit UNIT VERB...: describes the systemctl commands, for a plan.
@@ -25737,6 +25743,13 @@ find_lock_holder() {
 # the frontend (debSystem::UnLockInner).
 is_dpkg_locked() {
     [ -n "$(find_lock_holder /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock)" ]
+}
+
+# list_guest_configs NODE: prints the configuration files of the node's guests.
+list_guest_configs() {
+    for guest_directory in "/etc/pve/nodes/$1/lxc" "/etc/pve/nodes/$1/qemu-server"; do
+        query_tree "$guest_directory" -ignore_readdir_race -name '*.conf'
+    done | sort
 }
 
 # is_harmless_parameter(NAME) returns whether a kernel parameter of this name is known to hold no secret.
@@ -26087,7 +26100,7 @@ parse_members() {
 
 # read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
 read_members() {
-    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+    [ -r /etc/pve/.members ] && query_file /etc/pve/.members | parse_members
 }
 
 # has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
@@ -26120,7 +26133,7 @@ get_member_address() {
 
 # list_transfer_networks: prints the networks that datacenter.cfg sets for migration and replication.
 list_transfer_networks() {
-    sed -n -E 's#^(migration|replication):.*network=([0-9A-Fa-f:./]+).*#\2#p' /etc/pve/datacenter.cfg 2>/dev/null |
+    query_file /etc/pve/datacenter.cfg | sed -n -E 's#^(migration|replication):.*network=([0-9A-Fa-f:./]+).*#\2#p' |
         sort -u
 }
 
@@ -26204,6 +26217,19 @@ try_query() {
     observe_query optional "$@"
 }
 
+# query_file PATH...: prints those of the files that exist. A file in /etc/pve can fail at any time, as while
+# pve-cluster restarts, and must not pass for an empty one.
+query_file() {
+    for queried_file in "$@"; do
+        if [ -e "$queried_file" ]; then run_query cat "$queried_file" || return; fi
+    done
+}
+
+# query_tree PATH [TEST...]: prints the files at or below the path that pass these tests of find, if the path exists.
+query_tree() {
+    if [ -e "$1" ]; then run_query find "$@" -type f; fi
+}
+
 # observe_query needed|optional COMMAND...: the shell replaces its subshell by the program, so this starts no other.
 observe_query() {
     { query_message=$(shift && "$@" 2>&1 >&6 6>&-) && return 0; } 6>&1
@@ -26219,18 +26245,23 @@ hide_messages() {
 }
 
 # record_query STATUS MESSAGE needed|optional COMMAND...: records the query unless it has answered no. Returns STATUS.
+# A script that records none gets the message of a needed query at once.
 record_query() {
     query_status=$1 query_text=$2 query_kind=$3
     shift 3
-    if [ -z "${query_log:-}" ]; then return "$query_status"; fi
     while :; do
         case $1 in
             env | *=* | timeout | -k | [0-9]* | hide_messages | limit_disk_query) shift ;;
             *) break ;;
         esac
     done
-    if ! is_negative_answer "$query_status" "$query_text" "$@"; then
-        if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if is_negative_answer "$query_status" "$query_text" "$@"; then return "$query_status"; fi
+    if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if [ "$query_kind" = optional ] && ! command -v "$1" >/dev/null; then
+        : # the caller does without the program
+    elif [ -z "${query_log:-}" ]; then
+        if [ "$query_kind" = needed ]; then printf '%s\n' "$query_text" >&2; fi
+    else
         # An empty file can be created even if /run is full.
         (
             umask 077
@@ -26240,10 +26271,16 @@ record_query() {
     return "$query_status"
 }
 
-# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. So has
-# one that is not installed; status 127 alone could also mean a missing library.
+# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. A
+# missing program has done so only if the objects that it is asked about cannot exist without it.
 is_negative_answer() {
-    command -v "$3" >/dev/null || return 0
+    if ! command -v "$3" >/dev/null; then
+        case $3 in
+            lvs | vgs | pvs | zfs | zpool | zdb | ceph | qm | pct) return 0 ;;
+            dpkg* | rpm | udevadm | pveversion | pvesubscription) return 0 ;;
+            *) return 1 ;;
+        esac
+    fi
     case $3:$1:$2 in
         # The reader of its output has found what it needs, and has ended.
         "$3":141:* | "$3":?:*Broken?pipe*) ;;
@@ -26255,11 +26292,13 @@ is_negative_answer() {
         systemctl:1:Failed?to?get?unit?file?state*No?such?file?or?directory) ;;
         systemctl:1:*not?a?native?service*) ;; # "is-enabled" for a disabled SysV script
         # ceph exits with the error number: ENOENT, and EAGAIN or EBUSY for "ok-to-stop".
-        ceph:2:*ENOENT* | ceph:11:* | ceph:16:*) ;;
+        ceph:2:*ENOENT*) ;;
+        ceph:11:* | ceph:16:*) case "$*" in *' ok-to-stop '*) ;; *) return 1 ;; esac ;;
         dpkg-query:1:*) ;; # any other error has status 2
         ip:*does?not?exist* | ip:*Cannot?find?device*) ;;
         lsblk:32:* | lsblk:1:*not?a?block?device) ;;
         ??s:5:*not?found* | ??s:5:*Failed?to?find* | lvs:5:*Invalid?path*) ;; # lvs, vgs and pvs
+        # LVM also cannot use a disk whose volume group it skips; see list_disk_users.
         pvs:5:*Cannot?use* | pvs:5:*No?physical?volume?label*) ;;
         openssl:1:*unexpected?eof?while?reading*) ;; # a server has answered, and has closed the connection
         ping:1:* | ping:2:*unreachable* | ping:2:*not?known* | ping:2:*name?resolution*) ;;
@@ -26332,10 +26371,10 @@ read_removed_access() {
     if [ ! -f "$removal_names" ] && [ ! -f "$removal_dates" ]; then return 0; fi
     [ -f "$removal_names" ] || removal_names=/dev/null
     [ -f "$removal_dates" ] || removal_dates=/dev/null
-    awk "$awk_access_items"'
+    run_query awk "$awk_access_items"'
         list_time != "" { $1 = list_time }
         NF == 3 && $1 ~ /^[0-9]+$/ && is_access_item($2, $3) && !seen[$2, $3]++
-    ' "$removal_dates" list_time="$(stat -c %Y "$removal_names")" "$removal_names"
+    ' "$removal_dates" list_time="$(run_query stat -c %Y "$removal_names")" "$removal_names"
 }
 
 # awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
@@ -26373,14 +26412,15 @@ read_section_files() {
         shift
         if [ -r "/etc/pve/$section_file" ]; then set -- "$@" "name=$section_file" "/etc/pve/$section_file"; fi
     done
-    awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$@" </dev/null
+    run_query awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' \
+        "$@" </dev/null
 }
 
 # print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
 # spaces.
 print_section() {
     [ -f "/etc/pve/$1" ] || return 0
-    awk -v section="$2" '
+    run_query awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }
         inside && /./' "/etc/pve/$1"
@@ -26433,7 +26473,7 @@ awk_tap='
 
 # is_update_unfinished: returns whether update.sh has begun an update, an upgrade or a stop, and has not ended it.
 is_update_unfinished() {
-    [ -e /etc/pve/pvegen-upgrade ] || [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ]
+    [ -e /etc/pve/pvegen-upgrade ] || [ -n "$(query_tree /etc/pve/pvegen-update)" ]
 }
 
 # is_update_script FILE: returns whether it is the update.sh of any pvegen release.
@@ -26453,7 +26493,7 @@ awk_users='
 # read_user_entries: prints the entries of awk_users for this cluster.
 read_user_entries() {
     [ -r /etc/pve/user.cfg ] || return 0
-    awk "$awk_users"'{ print }' /etc/pve/user.cfg
+    run_query awk "$awk_users"'{ print }' /etc/pve/user.cfg
 }
 
 main "$@"

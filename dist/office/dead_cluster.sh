@@ -227,19 +227,33 @@ begin_queries() {
     trap 'end_queries "$?"' EXIT
 }
 
+# watch_pmxcfs: notes the process that provides /etc/pve now, for check_pmxcfs.
+watch_pmxcfs() {
+    watched_pmxcfs=$(query_file /run/pve-cluster.pid)
+}
+
+# check_pmxcfs: records a failed query if that process has ended. /etc/pve was then empty for a while, and a test for
+# a file or a pattern cannot report that.
+check_pmxcfs() {
+    if [ -z "${watched_pmxcfs+set}" ]; then return 0; fi
+    if [ -e /etc/pve/.members ] && [ "$(query_file /run/pve-cluster.pid)" = "$watched_pmxcfs" ]; then return 0; fi
+    record_query 1 'pve-cluster has stopped or restarted while this script was reading its files.' needed ls /etc/pve
+}
+
+# lacks_answers: returns whether a query has failed whose answer is needed, or /etc/pve was away.
+lacks_answers() {
+    check_pmxcfs
+    has_unanswered_query
+}
+
 # require_answers: refuses if a query has failed whose answer is needed. Call it before a change.
 require_answers() {
-    if has_unanswered_query; then refuse "$unanswered_advice"; fi
+    if lacks_answers; then refuse "$unanswered_advice"; fi
 }
 
 unanswered_advice='A query has failed. Fix the error shown above, then run this command again.'
 
 # --- Diagnosis of a cluster
-
-# answers ADDRESS: returns whether a machine responds to ping or SSH. A firewall rarely drops both.
-answers() {
-    run_query ping -c 1 -W 2 "$1" >/dev/null || run_query ssh-keyscan -T 3 "$1" | grep -q .
-}
 
 # run_at_address NODE ADDRESS COMMAND...: runs the command there. Returns 255 if the login fails.
 run_at_address() {
@@ -282,7 +296,7 @@ list_stopped_services() {
 get_node_state() {
     node_state=off
     for address in $(say "${1#*=}" | tr , ' '); do
-        answers "$address" || continue
+        does_machine_respond "$address" || continue
         node_state=unknown
         # Only a node without /etc/pve may have no answer. A mount whose pmxcfs has died has no such file either.
         view=$(run_at_address "${1%%=*}" "$address" 'test ! -e /etc/pve/.members || cat /etc/pve/.members') || continue
@@ -406,6 +420,7 @@ give_quorum() {
         try_query corosync-quorumtool -l | grep -q -w -e "$dead_node" -e "$(get_address_pattern "$dead_node")" ||
             refuse "$dead_node is up, but corosync does not see it." "Run there: systemctl restart corosync; then try again."
     done
+    require_answers
     say "Continuing without $*. /etc/pve is writable and guests can start, until corosync restarts here. HA recovers its resources" \
         "from those nodes within minutes, unless they are frozen. A node that returns adopts this node's /etc/pve."
     pvecm expected "$(get_votes total)" || exit 1
@@ -551,6 +566,7 @@ take_guests() {
         if [ -n "$disks" ]; then
             say "$id  its disks are not on this node: ${disks% }. It needs $from, or a backup${replicas:+, or starts on ${replicas% }, which has replicas}"
         elif is_among "$id" "$*"; then
+            require_answers
             [ -z "$blocker" ] || release_from_ha "$guest_kind:$id" || exit 1
             mv "$conf" "/etc/pve/nodes/$here/$kind/" || exit 1
             say "$id  is here now$replica_note. Start it: $tool start $id"
@@ -836,6 +852,15 @@ parse_authorized_keys() {
             $comment eq "" ? () : $comment), "\n"'
 }
 
+# resolve_host HOST: prints the addresses of a host name, or HOST itself if it is an address.
+resolve_host() {
+    case $1 in
+        *:*) echo "$1" ;;
+        *[!0-9.]*) getent ahosts "$1" | awk '!seen[$1]++ { print $1 }' ;;
+        *) echo "$1" ;;
+    esac
+}
+
 # load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):
 #   corosync_cluster  the name of the cluster
 #   corosync_nodes    the names of the nodes, on one line
@@ -844,7 +869,7 @@ parse_authorized_keys() {
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 load_corosync_conf() {
-    parse_corosync_conf "$(remove_blanks)"
+    parse_corosync_conf "$(run_query remove_blanks)"
 }
 
 # remove_blanks <TEXT: prints the text without spaces, tabs and carriage returns.
@@ -949,12 +974,14 @@ print_guest_lines() {
         if [ -e "$guest_file" ]; then set -- "$@" "$guest_file"; fi
     done
     # The exit status of grep is 1 if there are no lines.
-    grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
+    run_query grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
 }
 
 # list_guest_configs NODE: prints the configuration files of the node's guests.
 list_guest_configs() {
-    find "/etc/pve/nodes/$1/qemu-server" "/etc/pve/nodes/$1/lxc" -name '*.conf' 2>/dev/null | sort
+    for guest_directory in "/etc/pve/nodes/$1/lxc" "/etc/pve/nodes/$1/qemu-server"; do
+        query_tree "$guest_directory" -ignore_readdir_race -name '*.conf'
+    done | sort
 }
 
 # find_guest_node VMID: prints the node that has the guest's configuration; nothing if there is no such guest.
@@ -971,7 +998,7 @@ find_guest_node() {
 # "enabled" is an alias of the default, "started" (checked_resources_config).
 read_ha_resources() {
     [ -r /etc/pve/ha/resources.cfg ] || return 0
-    awk "$awk_sections"'
+    run_query awk "$awk_sections"'
         { sid = SectionType ":" SectionId }
         Key == "" { sids[++count] = sid }
         !((sid, Key) in option) { option[sid, Key] = Value }
@@ -1127,15 +1154,45 @@ flatten_json() {
         END { exit !complete }'
 }
 
-# read_json FILE: prints the file as flatten_json does, or fails silently.
+# read_json FILE: prints the file as flatten_json does, or fails. A missing file is no failed query.
 read_json() {
     # One read: in /etc/pve a second one may get the end of a newer version.
-    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
+    [ -e "$1" ] && run_query dd if="$1" bs=1M count=1 | flatten_json
 }
 
 # select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
 select_value() {
     sed -n "s|^$1 ||p"
+}
+
+# does_machine_respond HOST: returns whether it responds to ping, to SSH, or to ARP, which firewalls let pass.
+does_machine_respond() {
+    machine_address=$(resolve_host "$1" | sed -n 1p)
+    # The entry of a machine that was just powered off stays valid for up to 45 seconds (base_reachable_time in arp(7)).
+    if [ -n "$machine_address" ]; then run_query ip neighbour flush to "$machine_address"; fi
+    # Proxmox VE does not depend on ping.
+    if command -v ping >/dev/null && run_query ping -c 1 -W 2 "$1" >/dev/null; then return 0; fi
+    if run_query ssh-keyscan -T 3 "$1" | grep -q .; then return 0; fi
+    case $(get_neighbour_state "$machine_address") in
+        REACHABLE) return 0 ;;
+        FAILED | INCOMPLETE) return 1 ;;
+        *) ;;
+    esac
+    # Behind a router, SSH alone is not enough, so a missing ping is a failed query.
+    ! command -v ping >/dev/null && run_query ping "$1"
+}
+
+# get_neighbour_state ADDRESS: prints the state of its entry in the neighbour table. It prints nothing if the default
+# gateway has responded in its place (proxy ARP).
+get_neighbour_state() {
+    [ -n "$1" ] || return 0
+    gateway_macs=$(for default_gateway in $(run_query ip route show default | awk '$2 == "via" { print $3 }'); do
+        if [ "$default_gateway" != "$1" ]; then run_query ip neighbour show to "$default_gateway"; fi
+    done | awk '$4 == "lladdr" { printf "%s ", $5 }')
+    run_query ip neighbour show to "$1" | awk -v gateways=" $gateway_macs" '
+        $4 == "lladdr" && index(gateways, " " $5 " ") { next }
+        state != "REACHABLE" { state = $NF }
+        END { print state }'
 }
 
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.
@@ -1180,7 +1237,7 @@ parse_members() {
 
 # read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
 read_members() {
-    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+    [ -r /etc/pve/.members ] && query_file /etc/pve/.members | parse_members
 }
 
 # has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
@@ -1356,6 +1413,19 @@ try_query() {
     observe_query optional "$@"
 }
 
+# query_file PATH...: prints those of the files that exist. A file in /etc/pve can fail at any time, as while
+# pve-cluster restarts, and must not pass for an empty one.
+query_file() {
+    for queried_file in "$@"; do
+        if [ -e "$queried_file" ]; then run_query cat "$queried_file" || return; fi
+    done
+}
+
+# query_tree PATH [TEST...]: prints the files at or below the path that pass these tests of find, if the path exists.
+query_tree() {
+    if [ -e "$1" ]; then run_query find "$@" -type f; fi
+}
+
 # observe_query needed|optional COMMAND...: the shell replaces its subshell by the program, so this starts no other.
 observe_query() {
     { query_message=$(shift && "$@" 2>&1 >&6 6>&-) && return 0; } 6>&1
@@ -1371,18 +1441,23 @@ hide_messages() {
 }
 
 # record_query STATUS MESSAGE needed|optional COMMAND...: records the query unless it has answered no. Returns STATUS.
+# A script that records none gets the message of a needed query at once.
 record_query() {
     query_status=$1 query_text=$2 query_kind=$3
     shift 3
-    if [ -z "${query_log:-}" ]; then return "$query_status"; fi
     while :; do
         case $1 in
             env | *=* | timeout | -k | [0-9]* | hide_messages | limit_disk_query) shift ;;
             *) break ;;
         esac
     done
-    if ! is_negative_answer "$query_status" "$query_text" "$@"; then
-        if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if is_negative_answer "$query_status" "$query_text" "$@"; then return "$query_status"; fi
+    if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if [ "$query_kind" = optional ] && ! command -v "$1" >/dev/null; then
+        : # the caller does without the program
+    elif [ -z "${query_log:-}" ]; then
+        if [ "$query_kind" = needed ]; then printf '%s\n' "$query_text" >&2; fi
+    else
         # An empty file can be created even if /run is full.
         (
             umask 077
@@ -1392,10 +1467,16 @@ record_query() {
     return "$query_status"
 }
 
-# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. So has
-# one that is not installed; status 127 alone could also mean a missing library.
+# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. A
+# missing program has done so only if the objects that it is asked about cannot exist without it.
 is_negative_answer() {
-    command -v "$3" >/dev/null || return 0
+    if ! command -v "$3" >/dev/null; then
+        case $3 in
+            lvs | vgs | pvs | zfs | zpool | zdb | ceph | qm | pct) return 0 ;;
+            dpkg* | rpm | udevadm | pveversion | pvesubscription) return 0 ;;
+            *) return 1 ;;
+        esac
+    fi
     case $3:$1:$2 in
         # The reader of its output has found what it needs, and has ended.
         "$3":141:* | "$3":?:*Broken?pipe*) ;;
@@ -1407,11 +1488,13 @@ is_negative_answer() {
         systemctl:1:Failed?to?get?unit?file?state*No?such?file?or?directory) ;;
         systemctl:1:*not?a?native?service*) ;; # "is-enabled" for a disabled SysV script
         # ceph exits with the error number: ENOENT, and EAGAIN or EBUSY for "ok-to-stop".
-        ceph:2:*ENOENT* | ceph:11:* | ceph:16:*) ;;
+        ceph:2:*ENOENT*) ;;
+        ceph:11:* | ceph:16:*) case "$*" in *' ok-to-stop '*) ;; *) return 1 ;; esac ;;
         dpkg-query:1:*) ;; # any other error has status 2
         ip:*does?not?exist* | ip:*Cannot?find?device*) ;;
         lsblk:32:* | lsblk:1:*not?a?block?device) ;;
         ??s:5:*not?found* | ??s:5:*Failed?to?find* | lvs:5:*Invalid?path*) ;; # lvs, vgs and pvs
+        # LVM also cannot use a disk whose volume group it skips; see list_disk_users.
         pvs:5:*Cannot?use* | pvs:5:*No?physical?volume?label*) ;;
         openssl:1:*unexpected?eof?while?reading*) ;; # a server has answered, and has closed the connection
         ping:1:* | ping:2:*unreachable* | ping:2:*not?known* | ping:2:*name?resolution*) ;;
@@ -1539,12 +1622,12 @@ awk_sections='
 # missing file has no sections.
 read_sections() {
     [ -r "$1" ] || return 0
-    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+    run_query awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
 }
 
 # read_storages: prints the records of parse_storages for this cluster.
 read_storages() {
-    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+    query_file /etc/pve/storage.cfg | parse_storages
 }
 
 # parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
@@ -1575,7 +1658,7 @@ read_guest_storages() {
         case $listed_shared:$listed_type in
             1:* | *:dir | *:btrfs | *:lvm | *:lvmthin | *:zfspool) ;;
             *)
-                if grep -q -s -F -e "$listed_id:" /dev/null "$@" && is_shared_by_api "$listed_id"; then
+                if query_file "$@" | grep -q -F -e "$listed_id:" && is_shared_by_api "$listed_id"; then
                     listed_shared=1
                 fi
                 ;;

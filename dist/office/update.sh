@@ -58,6 +58,7 @@ node_script=$own_script
 
 # run_guests: checks that the cluster can spare this node, then takes the guests off it.
 run_guests() {
+    watch_pmxcfs
     require_other_nodes
     require_quiet_cluster
     require_ceph_can_spare_node
@@ -97,6 +98,7 @@ run_guests() {
     # The packages have taken some of the space.
     space_problem=$(describe_kernel_space_problem)
     [ -z "$space_problem" ] || fail "$space_problem" '' "To cancel the update: $(format_command back)"
+    if lacks_answers; then fail "$unanswered_advice" '' "To cancel the update: $(format_command back)"; fi
     evacuate_guests "$plan"
     report_noted_guests get_evacuated_state
     print_marker 'done' guests
@@ -129,6 +131,7 @@ run_packages() {
 }
 
 run_reboot() {
+    watch_pmxcfs
     require_quiet_cluster
     require_ceph_can_spare_node
     check_upgraded_node
@@ -151,6 +154,7 @@ run_reboot() {
             "To start them again and cancel the update: $(format_command back)"
     fi
     set_noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
+    if lacks_answers; then fail "$here was not rebooted. $unanswered_advice"; fi
     run systemctl reboot || exit 1
     say_as routine "When this node is up again, run here: $(format_command back)"
     exit 0
@@ -204,6 +208,10 @@ run_back() {
     finish_staged_sources
     unmark_finished_upgrade
     report_noted_guests get_returned_state
+    # The notes may not have been read completely, and nothing else knows what remains to be done.
+    if [ -z "$force" ] && lacks_answers; then
+        fail "$unanswered_advice" '' "To end the update anyway: $(format_command 'back force')"
+    fi
     run rm -r "$lock_dir" || exit 1
     print_marker 'done' back
 }
@@ -570,7 +578,9 @@ start_guest() {
 # and "paths ...".
 
 run_stop() {
+    watch_pmxcfs
     require_no_update
+    require_answers
     if [ -n "$stop_node" ]; then
         stop_this_node
     else
@@ -643,6 +653,7 @@ stop_this_node() {
     assessment=$(answer_assessment)
     require_no_obstacles "$assessment"
     require_ceph_ok_to_stop
+    accept_failed_queries # a Ceph that is down prevents no stop
     stop_plan=''
     if ! is_ha_suspended; then
         announce_step "$here" 'planning the migrations'
@@ -652,6 +663,7 @@ stop_this_node() {
     elif [ -n "$(list_running_guests)" ]; then
         refuse 'guests have started since HA was suspended. Run first: sh update.sh start'
     fi
+    require_answers
     confirm_node_stop "$stop_plan" "$assessment"
     save_script
     take_stop_lock "$here"
@@ -666,7 +678,9 @@ stop_this_node() {
     # The migrations may have taken hours.
     ceph_refusal=$(require_ceph_ok_to_stop 2>&1) || fail_to_stop "${ceph_refusal##*Nothing was changed: }"
     set_noout_of_node
+    accept_failed_queries # as above
     prevent_fencing
+    if lacks_answers; then fail_to_stop "$here was not powered off, because a query has failed."; fi
     power_off_this_node
 }
 
@@ -1593,7 +1607,7 @@ holds_update_lock() {
 }
 
 get_other_lock_holder() {
-    find "$lock_dir" -type f 2>/dev/null | sed 's/.*\///' | grep -v -x -F -e "$here"
+    query_tree "$lock_dir" | sed 's/.*\///' | grep -v -x -F -e "$here"
 }
 
 require_no_other_update() {
@@ -1602,17 +1616,17 @@ require_no_other_update() {
 }
 
 has_note() {
-    grep -q -s -x -F -e "$1" "$lock"
+    query_file "$lock" | grep -q -x -F -e "$1"
 }
 
 # list_notes KEY: prints the notes with this key, without it.
 list_notes() {
-    sed -n "s/^$1 //p" "$lock" 2>/dev/null
+    query_file "$lock" | sed -n "s/^$1 //p"
 }
 
 # list_noted_guests: prints "TOOL ID" for each guest that was running here.
 list_noted_guests() {
-    grep -s -x -E '(qm|pct) [0-9]+' "$lock"
+    query_file "$lock" | grep -x -E '(qm|pct) [0-9]+'
 }
 
 # has_changed maintenance|noout|ha-services|release: whether this update did that. pvegen 0.3.0 assumed all four.
@@ -1907,7 +1921,7 @@ require_no_update() {
 }
 
 list_updating_nodes() {
-    find "$lock_dir" -type f ! -name '*.stop' 2>/dev/null | sed 's/.*\///'
+    query_tree "$lock_dir" ! -name '*.stop' | sed 's/.*\///'
 }
 
 # require_no_shutdown: refuses while any node carries out "stop --all".
@@ -2562,7 +2576,7 @@ fail_on_silent_ha() {
 }
 
 is_ha_queue_empty() {
-    ! grep -q -s . /etc/pve/ha/crm_commands
+    ha_commands=$(query_file /etc/pve/ha/crm_commands) && [ -z "$ha_commands" ]
 }
 
 # has_new_ha_status TIMESTAMP: whether the manager has finished another round since.
@@ -2839,7 +2853,7 @@ has_pending_sdn_changes() {
         set -- -size +0
     fi
     # Other files of this directory, such as ipams.cfg, take effect at once.
-    find /etc/pve/sdn -name '*.cfg' "$@" 2>/dev/null | grep -q -E '/(zones|vnets|subnets|controllers|fabrics)[.]cfg$'
+    query_tree /etc/pve/sdn -name '*.cfg' "$@" | grep -q -E '/(zones|vnets|subnets|controllers|fabrics)[.]cfg$'
 }
 
 # confirm_warnings WARNINGS: shows them, and asks unless all of them were confirmed earlier in this update.
@@ -4575,9 +4589,28 @@ begin_queries() {
     trap 'end_queries "$?"' EXIT
 }
 
+# watch_pmxcfs: notes the process that provides /etc/pve now, for check_pmxcfs.
+watch_pmxcfs() {
+    watched_pmxcfs=$(query_file /run/pve-cluster.pid)
+}
+
+# check_pmxcfs: records a failed query if that process has ended. /etc/pve was then empty for a while, and a test for
+# a file or a pattern cannot report that.
+check_pmxcfs() {
+    if [ -z "${watched_pmxcfs+set}" ]; then return 0; fi
+    if [ -e /etc/pve/.members ] && [ "$(query_file /run/pve-cluster.pid)" = "$watched_pmxcfs" ]; then return 0; fi
+    record_query 1 'pve-cluster has stopped or restarted while this script was reading its files.' needed ls /etc/pve
+}
+
+# lacks_answers: returns whether a query has failed whose answer is needed, or /etc/pve was away.
+lacks_answers() {
+    check_pmxcfs
+    has_unanswered_query
+}
+
 # require_answers: refuses if a query has failed whose answer is needed. Call it before a change.
 require_answers() {
-    if has_unanswered_query; then refuse "$unanswered_advice"; fi
+    if lacks_answers; then refuse "$unanswered_advice"; fi
 }
 
 unanswered_advice='A query has failed. Fix the error shown above, then run this command again.'
@@ -5147,7 +5180,7 @@ list_ceph_monitors() {
 # Keys are printed with underscores, which Ceph treats like spaces and hyphens.
 read_ceph_conf() {
     [ -r /etc/pve/ceph.conf ] || return 0
-    awk '
+    run_query awk '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ {
             gsub(/^\[| |\].*/, "")
@@ -5177,7 +5210,7 @@ has_ceph_monitor() {
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 load_corosync_conf() {
-    parse_corosync_conf "$(remove_blanks)"
+    parse_corosync_conf "$(run_query remove_blanks)"
 }
 
 # remove_blanks <TEXT: prints the text without spaces, tabs and carriage returns.
@@ -5307,7 +5340,7 @@ print_guest_lines() {
         if [ -e "$guest_file" ]; then set -- "$@" "$guest_file"; fi
     done
     # The exit status of grep is 1 if there are no lines.
-    grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
+    run_query grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
 }
 
 # get_guest_option FILE KEY: prints the value of an option in the guest's current configuration, or nothing.
@@ -5317,7 +5350,9 @@ get_guest_option() {
 
 # list_guest_configs NODE: prints the configuration files of the node's guests.
 list_guest_configs() {
-    find "/etc/pve/nodes/$1/qemu-server" "/etc/pve/nodes/$1/lxc" -name '*.conf' 2>/dev/null | sort
+    for guest_directory in "/etc/pve/nodes/$1/lxc" "/etc/pve/nodes/$1/qemu-server"; do
+        query_tree "$guest_directory" -ignore_readdir_race -name '*.conf'
+    done | sort
 }
 
 # find_guest_node VMID: prints the node that has the guest's configuration; nothing if there is no such guest.
@@ -5334,7 +5369,7 @@ find_guest_node() {
 # "enabled" is an alias of the default, "started" (checked_resources_config).
 read_ha_resources() {
     [ -r /etc/pve/ha/resources.cfg ] || return 0
-    awk "$awk_sections"'
+    run_query awk "$awk_sections"'
         { sid = SectionType ":" SectionId }
         Key == "" { sids[++count] = sid }
         !((sid, Key) in option) { option[sid, Key] = Value }
@@ -5529,10 +5564,10 @@ flatten_json() {
         END { exit !complete }'
 }
 
-# read_json FILE: prints the file as flatten_json does, or fails silently.
+# read_json FILE: prints the file as flatten_json does, or fails. A missing file is no failed query.
 read_json() {
     # One read: in /etc/pve a second one may get the end of a newer version.
-    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
+    [ -e "$1" ] && run_query dd if="$1" bs=1M count=1 | flatten_json
 }
 
 # select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
@@ -5718,7 +5753,7 @@ parse_members() {
 
 # read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
 read_members() {
-    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+    [ -r /etc/pve/.members ] && query_file /etc/pve/.members | parse_members
 }
 
 # has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
@@ -5920,6 +5955,19 @@ try_query() {
     observe_query optional "$@"
 }
 
+# query_file PATH...: prints those of the files that exist. A file in /etc/pve can fail at any time, as while
+# pve-cluster restarts, and must not pass for an empty one.
+query_file() {
+    for queried_file in "$@"; do
+        if [ -e "$queried_file" ]; then run_query cat "$queried_file" || return; fi
+    done
+}
+
+# query_tree PATH [TEST...]: prints the files at or below the path that pass these tests of find, if the path exists.
+query_tree() {
+    if [ -e "$1" ]; then run_query find "$@" -type f; fi
+}
+
 # observe_query needed|optional COMMAND...: the shell replaces its subshell by the program, so this starts no other.
 observe_query() {
     { query_message=$(shift && "$@" 2>&1 >&6 6>&-) && return 0; } 6>&1
@@ -5935,18 +5983,23 @@ hide_messages() {
 }
 
 # record_query STATUS MESSAGE needed|optional COMMAND...: records the query unless it has answered no. Returns STATUS.
+# A script that records none gets the message of a needed query at once.
 record_query() {
     query_status=$1 query_text=$2 query_kind=$3
     shift 3
-    if [ -z "${query_log:-}" ]; then return "$query_status"; fi
     while :; do
         case $1 in
             env | *=* | timeout | -k | [0-9]* | hide_messages | limit_disk_query) shift ;;
             *) break ;;
         esac
     done
-    if ! is_negative_answer "$query_status" "$query_text" "$@"; then
-        if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if is_negative_answer "$query_status" "$query_text" "$@"; then return "$query_status"; fi
+    if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if [ "$query_kind" = optional ] && ! command -v "$1" >/dev/null; then
+        : # the caller does without the program
+    elif [ -z "${query_log:-}" ]; then
+        if [ "$query_kind" = needed ]; then printf '%s\n' "$query_text" >&2; fi
+    else
         # An empty file can be created even if /run is full.
         (
             umask 077
@@ -5956,10 +6009,16 @@ record_query() {
     return "$query_status"
 }
 
-# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. So has
-# one that is not installed; status 127 alone could also mean a missing library.
+# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. A
+# missing program has done so only if the objects that it is asked about cannot exist without it.
 is_negative_answer() {
-    command -v "$3" >/dev/null || return 0
+    if ! command -v "$3" >/dev/null; then
+        case $3 in
+            lvs | vgs | pvs | zfs | zpool | zdb | ceph | qm | pct) return 0 ;;
+            dpkg* | rpm | udevadm | pveversion | pvesubscription) return 0 ;;
+            *) return 1 ;;
+        esac
+    fi
     case $3:$1:$2 in
         # The reader of its output has found what it needs, and has ended.
         "$3":141:* | "$3":?:*Broken?pipe*) ;;
@@ -5971,11 +6030,13 @@ is_negative_answer() {
         systemctl:1:Failed?to?get?unit?file?state*No?such?file?or?directory) ;;
         systemctl:1:*not?a?native?service*) ;; # "is-enabled" for a disabled SysV script
         # ceph exits with the error number: ENOENT, and EAGAIN or EBUSY for "ok-to-stop".
-        ceph:2:*ENOENT* | ceph:11:* | ceph:16:*) ;;
+        ceph:2:*ENOENT*) ;;
+        ceph:11:* | ceph:16:*) case "$*" in *' ok-to-stop '*) ;; *) return 1 ;; esac ;;
         dpkg-query:1:*) ;; # any other error has status 2
         ip:*does?not?exist* | ip:*Cannot?find?device*) ;;
         lsblk:32:* | lsblk:1:*not?a?block?device) ;;
         ??s:5:*not?found* | ??s:5:*Failed?to?find* | lvs:5:*Invalid?path*) ;; # lvs, vgs and pvs
+        # LVM also cannot use a disk whose volume group it skips; see list_disk_users.
         pvs:5:*Cannot?use* | pvs:5:*No?physical?volume?label*) ;;
         openssl:1:*unexpected?eof?while?reading*) ;; # a server has answered, and has closed the connection
         ping:1:* | ping:2:*unreachable* | ping:2:*not?known* | ping:2:*name?resolution*) ;;
@@ -6290,7 +6351,7 @@ awk_sections='
 # missing file has no sections.
 read_sections() {
     [ -r "$1" ] || return 0
-    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+    run_query awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
 }
 
 # read_section_files NAME...: prints the records of read_sections for these files in /etc/pve, each after its NAME.
@@ -6300,7 +6361,8 @@ read_section_files() {
         shift
         if [ -r "/etc/pve/$section_file" ]; then set -- "$@" "name=$section_file" "/etc/pve/$section_file"; fi
     done
-    awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$@" </dev/null
+    run_query awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' \
+        "$@" </dev/null
 }
 
 # list_stops: prints the name of a node that is stopped, and "all_nodes" if the whole cluster is.
@@ -6312,7 +6374,7 @@ list_stops() {
 
 # read_storages: prints the records of parse_storages for this cluster.
 read_storages() {
-    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+    query_file /etc/pve/storage.cfg | parse_storages
 }
 
 # parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
@@ -6343,7 +6405,7 @@ read_guest_storages() {
         case $listed_shared:$listed_type in
             1:* | *:dir | *:btrfs | *:lvm | *:lvmthin | *:zfspool) ;;
             *)
-                if grep -q -s -F -e "$listed_id:" /dev/null "$@" && is_shared_by_api "$listed_id"; then
+                if query_file "$@" | grep -q -F -e "$listed_id:" && is_shared_by_api "$listed_id"; then
                     listed_shared=1
                 fi
                 ;;

@@ -94,7 +94,7 @@ warn_of_other_names() {
 # warn_of_acme_domains: warns if this node has ACME domains. Proxmox VE then replaces any custom certificate 30 days
 # before it expires (bin/pveupdate in pve-manager).
 warn_of_acme_domains() {
-    if grep -q -s -E -e '^(acmedomain[0-9]+:|acme:.*domains=)' /etc/pve/local/config; then
+    if query_file /etc/pve/local/config | grep -q -E -e '^(acmedomain[0-9]+:|acme:.*domains=)'; then
         announce {{ m("certificate.acme_domains") }}
     fi
 }

@@ -26,7 +26,7 @@ expect_ha_services() {
 # only when the resource is disabled (next_state_error in PVE::HA::Manager). Any other resource gets a note.
 expect_ha_resources() {
     if ! is_verifying; then return 0; fi
-    for failed_resource in $(read_ha_services 2>/dev/null | awk '$3 == "error" { print $1 }'); do
+    for failed_resource in $(read_ha_services | awk '$3 == "error" { print $1 }'); do
         if is_word "ha/resources.cfg/${failed_resource#*:}" "$described"; then
             failed {{ fault("ha.error", sid=v("$failed_resource")) }} help {{ m("ha.error_do", sid=v("$failed_resource")) }}
         else

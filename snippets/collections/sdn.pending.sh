@@ -44,9 +44,9 @@ list_changed_sdn_objects() {
 # IPAM and DNS settings need no activation (compile_running_cfg in PVE::Network::SDN).
 list_other_changed_sdn_files() {
     if [ -e /etc/pve/sdn/.running-config ]; then
-        find /etc/pve/sdn -name '*.cfg' -newer /etc/pve/sdn/.running-config
+        query_tree /etc/pve/sdn -name '*.cfg' -newer /etc/pve/sdn/.running-config
     else
-        find /etc/pve/sdn -name '*.cfg' -size +0 2>/dev/null
+        query_tree /etc/pve/sdn -name '*.cfg' -size +0
     fi | sed -E '/\/(controllers|zones|vnets|subnets|ipams|dns)[.]cfg$/d; s|.*/|draft sdn/|'
 }
 

@@ -9,7 +9,7 @@ are_guests_known() {
     names, such as /dev/sdb, 0000:03:00.0 or mapping=NAME. #!}
 # list_disk_guests DISK: prints each guest that has the disk, a part of it or its controller in its configuration.
 list_disk_guests() {
-    guest_disks=$(list_guest_disks 2>/dev/null) || return 0
+    guest_disks=$(list_guest_disks) || return 0
     [ -n "$guest_disks" ] || return 0
     disk_names=" $(list_disk_names "$1" | tr '\n' ' ')"
     printf '%s\n' "$guest_disks" | while read -r guest_node guest_type guest_id _ guest_key guest_source; do

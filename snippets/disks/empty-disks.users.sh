@@ -38,11 +38,7 @@ list_disk_users() {
         run_query lsblk -n -r -o NAME,PARTTYPE "$1" |
             awk '$2 ~ /^(30cd0809-c2b2|5ce17fce-4087)-/ { print "DB or WAL partition " $1 " of an OSD" }'
         for disk_part in $(run_query lsblk -n -r -p -o KNAME "$1"); do
-            # The volumes of stopped guests and of other nodes are inactive, so they are no holders.
-            # The names of hidden volumes are in brackets (_lvname_disp in LVM's report.c).
-            run_query pvs --noheadings -o vg_name,lv_name "$disk_part" |
-                awk 'NF == 2 { gsub(/\[|\]/, ""); print "logical volume " $1 "/" $2 }'
-            run_query zdb -l "$disk_part" | list_zfs_importers | find_other_node | sed 's/^/ZFS pool of node /'
+            list_volume_users "$disk_part"
         done
     } | awk -v remains="${2:-}" '
         # Device-mapper doubles the hyphens in a name.
@@ -53,6 +49,27 @@ list_disk_users() {
         *'holder '* | *'mount '*) ;;
         *) if is_disk_claimed "$1"; then echo 'the kernel or a program'; fi ;;
     esac
+}
+
+# list_volume_users DEVICE: prints its logical volumes, and the other node that has imported its ZFS pool. The volumes
+# of stopped guests and of other nodes are inactive, so they are no holders.
+list_volume_users() {
+    if logical_volumes=$(run_query pvs --noheadings -o vg_name,lv_name "$1"); then
+        # The names of hidden volumes are in brackets (_lvname_disp in LVM's report.c).
+        printf '%s\n' "$logical_volumes" | awk 'NF == 2 { gsub(/\[|\]/, ""); print "logical volume " $1 "/" $2 }'
+    elif has_signature "$1" LVM2_member; then
+        # LVM skips foreign and shared groups, and filtered devices (_process_pvs_in_vg in its toollib.c).
+        echo 'a volume group that LVM does not show on this node'
+    fi
+    run_query zdb -l "$1" | list_zfs_importers | find_other_node | sed 's/^/ZFS pool of node /'
+    if ! command -v zdb >/dev/null && has_signature "$1" zfs_member; then
+        echo 'a ZFS pool that only zdb can examine'
+    fi
+}
+
+# has_signature DEVICE TYPE: returns whether the device has a signature of this type.
+has_signature() {
+    run_query wipefs -n -p "$1" | grep -q -e ",$2\$"
 }
 
 # list_zfs_importers <LABELS: prints the host that has imported the pool, from the output of "zdb -l". The state of a

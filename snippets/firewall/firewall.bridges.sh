@@ -40,7 +40,9 @@ judge_merged_bridges() {
 
 # list_nftables_nodes: prints the nodes whose host.fw selects nftables, on one line.
 list_nftables_nodes() {
-    grep -l -s -i -e '^[[:blank:]]*nftables: *1' /etc/pve/nodes/*/host.fw | awk -F / '{ print $(NF - 1) }' | paste -s -d ' ' -
+    for host_file in /etc/pve/nodes/*/host.fw; do
+        if query_file "$host_file" | grep -q -i -e '^[[:blank:]]*nftables: *1'; then basename "${host_file%/*}"; fi
+    done | paste -s -d ' ' -
 }
 
 # verify_guest_bridges: reports foreign rules that drop the traffic of this node's guests while the firewall is enabled.

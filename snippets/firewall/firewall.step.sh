@@ -1,4 +1,7 @@
 step_firewall() {
+{% if members and enable %}
+    retest_requirements step_firewall
+{% endif %}
     made_by {{ maker }}
 {% if members %}
     want_let_in {{ members }}

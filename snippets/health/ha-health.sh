@@ -26,8 +26,8 @@ END
 # is_ha_suspended_by_pvegen: returns whether update.sh or change.sh is at work. The marker of change.sh expires after a
 # day, because it stays if HA is armed manually.
 is_ha_suspended_by_pvegen() {
-    [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ] ||
-        [ -n "$(find /etc/pve/pvegen-ha-suspended -mmin -1440 2>/dev/null)" ]
+    [ -n "$(query_tree /etc/pve/pvegen-update)" ] ||
+        [ -n "$(query_tree /etc/pve/pvegen-ha-suspended -mmin -1440)" ]
 }
 
 # report_suspended_ha: reports a disarmed HA, and each online node in maintenance mode. Both survive a reboot.

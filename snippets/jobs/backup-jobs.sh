@@ -26,7 +26,7 @@ is_unpruned_job() {
 
 # is_recorded_as_unpruned OBJECT
 is_recorded_as_unpruned() {
-    [ -s /etc/pve/pvegen-unpruned ] && grep -q -x -F -e "$1" /etc/pve/pvegen-unpruned
+    query_file /etc/pve/pvegen-unpruned | grep -q -x -F -e "$1"
 }
 
 # note_unused_mailto ID: adds a note if the backup job ignores its mailto. The cause is a notification mode that the

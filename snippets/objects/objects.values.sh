@@ -15,7 +15,8 @@ cluster_values() {
 # print_object_values OBJECT [KEY]: does the work of cluster_values. It normalizes the records of the shared readers.
 print_object_values() {
     # shellcheck disable=SC2016 # awk text
-    sections=$awk_sections'{ print SectionType, SectionId, Key, Value }' users=$awk_users'{ print }' perl -e '
+    run_query env sections="$awk_sections"'{ print SectionType, SectionId, Key, Value }' \
+        users="$awk_users"'{ print }' perl -e '
         my ($root, $version, $wanted, $only) = @ARGV;
         my ($kind, $name) = $wanted =~ m{^(.*?\.cfg|[^/:]+)(?:[/:](.*))?};
         my %files = (storage => "storage.cfg", realm => "domains.cfg", job => "jobs.cfg", sync => "jobs.cfg",

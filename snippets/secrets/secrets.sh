@@ -42,7 +42,7 @@ has_secret() {
     else
         set -- . "realm/$secret_of.pw" "ldap/$secret_of.pw"
     fi
-    (cd /etc/pve/priv 2>/dev/null && grep -q -s -e "$@")
+    [ -d /etc/pve/priv ] && (cd /etc/pve/priv && shift && query_file "$@") | grep -q -e "$1"
 }
 
 # want_secret realm/NAME|user/NAME [optional]: ensures that the password or key is set in Proxmox VE.

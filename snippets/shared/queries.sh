@@ -21,8 +21,8 @@ try_query() {
     observe_query optional "$@"
 }
 
-# query_file PATH...: prints those of the files that exist. A file in /etc/pve can fail at any time, as while pve-cluster
-# restarts, and must not pass for an empty one.
+# query_file PATH...: prints those of the files that exist. A file in /etc/pve can fail at any time, as while
+# pve-cluster restarts, and must not pass for an empty one.
 query_file() {
     for queried_file in "$@"; do
         if [ -e "$queried_file" ]; then run_query cat "$queried_file" || return; fi
@@ -79,8 +79,11 @@ record_query() {
 # missing program has done so only if the objects that it is asked about cannot exist without it.
 is_negative_answer() {
     if ! command -v "$3" >/dev/null; then
-        case $3 in lvs | vgs | pvs | zfs | zpool | zdb | ceph | dpkg* | rpm | qm | pct | pveversion | pvesubscription) return 0 ;; esac
-        return 1
+        case $3 in
+            lvs | vgs | pvs | zfs | zpool | zdb | ceph | qm | pct) return 0 ;;
+            dpkg* | rpm | udevadm | pveversion | pvesubscription) return 0 ;;
+            *) return 1 ;;
+        esac
     fi
     case $3:$1:$2 in
         # The reader of its output has found what it needs, and has ended.

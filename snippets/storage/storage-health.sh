@@ -100,7 +100,7 @@ has_storage_state() {
 # (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
 # purpose and is-written is not given.
 find_written_directory() {
-    awk -v id="$1" -v is_written="${2:-}" "$awk_sections"'
+    run_query awk -v id="$1" -v is_written="${2:-}" "$awk_sections"'
         SectionId == id && !(Key in option) { option[Key] = Value }
         END {
             if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit

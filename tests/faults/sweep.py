@@ -40,9 +40,10 @@ exec "$program" "$@"
 """
 # Lets a call pass unless an argument, the standard input or the working directory is in /etc/pve.
 _PVE_FILTER = r"""
-if [ -f /dev/stdin ]; then call="$call <$(readlink "/proc/$$/fd/0")"; fi
-uses_pve=''
-for word in "$@" "${call##* <}" "$PWD"; do
+uses_pve='' input=''
+if [ -f /dev/stdin ]; then input=$(readlink "/proc/$$/fd/0"); fi
+case $input in @pve@/*) call="$call <$input" ;; esac
+for word in "$@" "$input" "$PWD"; do
     case $word in @pve@ | @pve@/*) uses_pve=yes ;; esac
 done
 [ -n "$uses_pve" ] || exec "$program" "$@"

@@ -26,7 +26,7 @@ from .sweep import SECRET, Subject
 Start = Callable[[Path], AbstractContextManager[Subject]]
 NODE = support.ONE.format(target="pve-9")
 STORAGE = '[[storage]]\nid = "extra"\ntype = "dir"\npath = "/srv/extra"\ncontent = ["iso"]\n'
-CLUSTER_OBJECTS = f"""{STORAGE}
+LOGINS = """
 [[realm]]
 name = "staff"
 type = "ldap"
@@ -38,7 +38,8 @@ bind_dn = "cn=pve"
 
 [[user]]
 name = "anna@pve"
-
+"""
+BACKUP_AND_FIREWALL = """
 [[backup]]
 id = "nightly"
 storage = "local"
@@ -112,24 +113,32 @@ def start_verify(_folder: Path) -> Iterator[Subject]:
 
 
 @contextmanager
-def _start_cluster(*words: str, stdin: str = "") -> Iterator[Subject]:
-    """Two members, with a guest, and with objects whose secrets are set."""
-    with Nodes(describe_plain_nodes("pve-9", 2, tables=CLUSTER_OBJECTS)) as nodes:
+def start_cluster_verify(_folder: Path) -> Iterator[Subject]:
+    """Two members, with a guest, an enabled firewall, and objects whose secrets are set."""
+    with Nodes(describe_plain_nodes("pve-9", 2, tables=STORAGE + LOGINS + BACKUP_AND_FIREWALL)) as nodes:
         nodes.form()
         box = nodes["pve1"]
         box.run("echo 'scsi0: local:100/vm-100-disk-0.raw' >/etc/pve/nodes/pve1/qemu-server/100.conf").check()
-        for name in ("realm/staff", "user/anna@pve"):
-            box.run(f"sh /root/pve1.sh secret {name} --password-fd 0", stdin=f"{SECRET}\n").check()
-        nodes.apply("pve1").expect(0)
-        yield _describe_node_script(box, nodes.text, *words, stdin=stdin)
+        _set_secrets(box)
+        rules = box.read("/etc/pve/firewall/cluster.fw")
+        box.run("cat >/etc/pve/firewall/cluster.fw", stdin=f"[OPTIONS]\nenable: 1\n\n{rules}").check()
+        yield _describe_node_script(box, nodes.text, "verify")
 
 
-def start_cluster_verify(_folder: Path) -> AbstractContextManager[Subject]:
-    return _start_cluster("verify")
+@contextmanager
+def start_secret(_folder: Path) -> Iterator[Subject]:
+    """A password is replaced, so that all runs are alike."""
+    with Sandbox("pve-9", "pve1") as box:
+        box.put(support.PLACE, support.build(NODE + LOGINS)["pve1"])
+        support.apply(box).expect(0)
+        _set_secrets(box)
+        words = ("secret", "user/anna@pve", "--password-fd", "0")
+        yield _describe_node_script(box, NODE + LOGINS, *words, stdin=f"{SECRET}\n")
 
 
-def start_secret(_folder: Path) -> AbstractContextManager[Subject]:
-    return _start_cluster("secret", "user/anna@pve", "--password-fd", "0", stdin=f"{SECRET}\n")
+def _set_secrets(box: Sandbox) -> None:
+    for name in ("realm/staff", "user/anna@pve"):
+        support.run(box, "secret", name, "--password-fd", "0", stdin=f"{SECRET}\n").expect(0)
 
 
 @contextmanager
@@ -291,7 +300,7 @@ SCENARIOS = {
     "apply": Scenario(start_first_apply, 0, "TAP", sample=1, changes_node=True),
     "verify": Scenario(start_verify, 0, "TAP", sample=4),
     "cluster-verify": Scenario(start_cluster_verify, 0, "realm/staff", sample=2),
-    "cluster-secret": Scenario(start_secret, 0, "user/anna@pve", sample=1),
+    "secret": Scenario(start_secret, 0, "user/anna@pve", sample=1),
     "disks-guest": Scenario(start_pool_on_guest_disk, 78, "scsi1 of VM 100", _FORMATTING),
     "disks-volumes": Scenario(start_pool_on_volumes, 78, "shared/vm-101-disk-0", _FORMATTING),
     "change-isolated": Scenario(start_removal_of_isolated_node, 78, "must be done first", ("pvecm delnode *",)),

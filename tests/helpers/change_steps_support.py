@@ -98,6 +98,7 @@ class MockCluster:
         (folder / "calls").write_text("")
         moved = {
             "/etc/pve": str(self.pve),
+            "/run/pve-cluster.pid": f"{folder}/pmxcfs.pid",
             "/var/lib/ceph/": f"{folder}/ceph/",
             "/etc/corosync/": f"{folder}/corosync/",
             "/etc/*ssh/": f"{folder}/ssh/",

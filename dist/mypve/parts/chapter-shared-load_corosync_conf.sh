@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# CHAPTER shared-load_corosync_conf 34efa32a8411ad351263fa116e0123d5183c56df13ff60f5d79dfdb4ae09c425
+# CHAPTER shared-load_corosync_conf 659f719e079411ce264ccd2b997ca2834441c43059110c8dd32546748ff776d0
 
 # load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):
 #   corosync_cluster  the name of the cluster
@@ -9,6 +9,6 @@
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 load_corosync_conf() {
-    parse_corosync_conf "$(remove_blanks)"
+    parse_corosync_conf "$(run_query remove_blanks)"
 }
 

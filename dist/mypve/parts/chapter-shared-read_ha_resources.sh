@@ -1,11 +1,11 @@
 # ---------------------------------------------------------------------------
-# CHAPTER shared-read_ha_resources f80570521dd3dda0d7fde7ccbe6afa052695b3a70e29bfe0595f3200c6ac3c26
+# CHAPTER shared-read_ha_resources 79a8b697fa372c5071c23cc31c8856fa531930b01ce4ba36eac19be2ecf31523
 
 # read_ha_resources: prints "SID STATE GROUP" for each resource, as in "vm:100 started -". STATE is the requested one;
 # "enabled" is an alias of the default, "started" (checked_resources_config).
 read_ha_resources() {
     [ -r /etc/pve/ha/resources.cfg ] || return 0
-    awk "$awk_sections"'
+    run_query awk "$awk_sections"'
         { sid = SectionType ":" SectionId }
         Key == "" { sids[++count] = sid }
         !((sid, Key) in option) { option[sid, Key] = Value }

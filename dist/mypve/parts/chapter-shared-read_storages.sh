@@ -1,8 +1,8 @@
 # ---------------------------------------------------------------------------
-# CHAPTER shared-read_storages 6e4d2f3385911d15dda773765fcfdcd9a483262aea0f2ee22d5de0f57872ba35
+# CHAPTER shared-read_storages d50910095a01b6c43f8b40b5018e8a0b267ebf793386a5e02c85832bcd70646f
 
 # read_storages: prints the records of parse_storages for this cluster.
 read_storages() {
-    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+    query_file /etc/pve/storage.cfg | parse_storages
 }
 

@@ -2,7 +2,7 @@
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 641af9e7b7fe6b6781aba68a0a13ffabf4bf47585aa1a224fa4030b36397ad4a
+# CHAPTER storage-health 4112112b781096ed04e7ef7b7129605c66354dd60429d4b6f131a26705d82ce1
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -100,7 +100,7 @@ has_storage_state() {
 # (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
 # purpose and is-written is not given.
 find_written_directory() {
-    awk -v id="$1" -v is_written="${2:-}" "$awk_sections"'
+    run_query awk -v id="$1" -v is_written="${2:-}" "$awk_sections"'
         SectionId == id && !(Key in option) { option[Key] = Value }
         END {
             if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit

@@ -120,9 +120,11 @@ is_written_by_other_step() {
 
 # is_needed_by_guests STEP: returns whether this node's guests need the step's services, and reports that as a failure.
 is_needed_by_guests() {
-    guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
-    if [ -z "$guests" ] || ! is_word "$1" 'services create join manager'; then return 1; fi
+    is_word "$1" 'services create join manager' || return 1
+    guests=$(list_guest_configs "$node" && query_tree /run/qemu-server -name '*.pid')
+    if [ -z "$guests" ] && ! has_unanswered_query; then return 1; fi
     failed --fault "rollback.guests|guests=$guests" "the services were not stopped, because this node has guests: $guests" help 'Migrate or remove the guests of this node, then run rollback again.'
+    return 0
 }
 
 # report_kept LINES: reports the paths and units of a step that are kept for the cluster, if any.

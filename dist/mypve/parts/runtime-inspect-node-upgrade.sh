@@ -4,7 +4,7 @@
 # marker alone proves nothing, because the last node may have been reinstalled, removed or upgraded manually.
 is_upgrade_under_way() {
     [ -e /etc/pve/pvegen-upgrade ] || return 1
-    if [ -n "$(find /etc/pve/pvegen-update -type f ! -name '*.stop' 2>/dev/null)" ]; then return 0; fi
+    if [ -n "$(query_tree /etc/pve/pvegen-update ! -name '*.stop')" ]; then return 0; fi
     if ! has_answer majors; then
         member_majors=$(list_member_majors | sort -u)
         remember_answer majors

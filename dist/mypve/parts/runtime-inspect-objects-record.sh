@@ -11,8 +11,7 @@ has_described_record() {
 
 # print_described_record: prints the record, with the lines that the store keeps while /etc/pve is read-only.
 print_described_record() {
-    if [ -f "$described_record" ]; then cat "$described_record" || return 1; fi
-    if [ -f "$state_dir/described" ]; then cat "$state_dir/described"; fi
+    query_file "$described_record" "$state_dir/described"
 }
 
 # read_described_lines KEYWORD: prints the record's lines with this keyword, without the keyword.

@@ -40,7 +40,7 @@ parse_members() {
 
 # read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
 read_members() {
-    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+    [ -r /etc/pve/.members ] && query_file /etc/pve/.members | parse_members
 }
 
 # has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.

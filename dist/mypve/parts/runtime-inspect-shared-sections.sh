@@ -33,14 +33,15 @@ read_section_files() {
         shift
         if [ -r "/etc/pve/$section_file" ]; then set -- "$@" "name=$section_file" "/etc/pve/$section_file"; fi
     done
-    awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$@" </dev/null
+    run_query awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' \
+        "$@" </dev/null
 }
 
 # print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
 # spaces.
 print_section() {
     [ -f "/etc/pve/$1" ] || return 0
-    awk -v section="$2" '
+    run_query awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }
         inside && /./' "/etc/pve/$1"

@@ -10,6 +10,6 @@ awk_users='
 # read_user_entries: prints the entries of awk_users for this cluster.
 read_user_entries() {
     [ -r /etc/pve/user.cfg ] || return 0
-    awk "$awk_users"'{ print }' /etc/pve/user.cfg
+    run_query awk "$awk_users"'{ print }' /etc/pve/user.cfg
 }
 

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health e8551597fe48dca39032bf8869e1878a3f39f305777e520cbfaaf746db5da7dd
+# CHAPTER ha-health 450dd9f25b8eb83e2c6f53f744e19f63ba1a42870c39e980ae63215d955d8b59
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
@@ -76,8 +76,8 @@ END
 # is_ha_suspended_by_pvegen: returns whether update.sh or change.sh is at work. The marker of change.sh expires after a
 # day, because it stays if HA is armed manually.
 is_ha_suspended_by_pvegen() {
-    [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ] ||
-        [ -n "$(find /etc/pve/pvegen-ha-suspended -mmin -1440 2>/dev/null)" ]
+    [ -n "$(query_tree /etc/pve/pvegen-update)" ] ||
+        [ -n "$(query_tree /etc/pve/pvegen-ha-suspended -mmin -1440)" ]
 }
 
 # report_suspended_ha: reports a disarmed HA, and each online node in maintenance mode. Both survive a reboot.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 63c395c9e96e2865675f217b17432f5b4e0086bb749bddf258e57333726ae77c
+# CHAPTER objects 7f5b28c23b2bc23e9823855cd0f161541e4b7f9ce130d44c137c7543310ea1ce
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -837,7 +837,8 @@ cluster_values() {
 # print_object_values OBJECT [KEY]: does the work of cluster_values. It normalizes the records of the shared readers.
 print_object_values() {
     # shellcheck disable=SC2016 # awk text
-    sections=$awk_sections'{ print SectionType, SectionId, Key, Value }' users=$awk_users'{ print }' perl -e '
+    run_query env sections="$awk_sections"'{ print SectionType, SectionId, Key, Value }' \
+        users="$awk_users"'{ print }' perl -e '
         my ($root, $version, $wanted, $only) = @ARGV;
         my ($kind, $name) = $wanted =~ m{^(.*?\.cfg|[^/:]+)(?:[/:](.*))?};
         my %files = (storage => "storage.cfg", realm => "domains.cfg", job => "jobs.cfg", sync => "jobs.cfg",

@@ -3,7 +3,7 @@
 # also activates any pending interfaces.new, and does not report its result.
 # $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
 # $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
-# CHAPTER sdn 1a82add6e28174d1d540247cd0f9ab2d2acf344b7b50d0ec0af2718a1b2e046f
+# CHAPTER sdn 0ab532d24c24f416f57e8e40f0412201f576662f39e72ae3ba949fc4bde5c254
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
@@ -237,9 +237,9 @@ list_changed_sdn_objects() {
 # IPAM and DNS settings need no activation (compile_running_cfg in PVE::Network::SDN).
 list_other_changed_sdn_files() {
     if [ -e /etc/pve/sdn/.running-config ]; then
-        find /etc/pve/sdn -name '*.cfg' -newer /etc/pve/sdn/.running-config
+        query_tree /etc/pve/sdn -name '*.cfg' -newer /etc/pve/sdn/.running-config
     else
-        find /etc/pve/sdn -name '*.cfg' -size +0 2>/dev/null
+        query_tree /etc/pve/sdn -name '*.cfg' -size +0
     fi | sed -E '/\/(controllers|zones|vnets|subnets|ipams|dns)[.]cfg$/d; s|.*/|draft sdn/|'
 }
 

@@ -2,7 +2,7 @@
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 ifupdown2 f29ea0296cd5994c42b3de4a557a016fa9b12d0095617c53349887c0c684cdfc
+# RUNTIME 0.16.0 ifupdown2 5f350db2eb05b3dec71afbcd3cbcf9ab0865cd107693501f392e8c6708d03d42
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

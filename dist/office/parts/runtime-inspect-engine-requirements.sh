@@ -36,6 +36,16 @@ need() {
     fi
 }
 
+# retest_requirements STEP-FUNCTION: tests the step's requirements again if this apply has already changed the node.
+# Until pve-cluster has started and the node's name resolves, some of them have nothing to judge.
+retest_requirements() {
+    if [ "$phase" != want ] || ! is_applying || [ "$changes" = 0 ]; then return 0; fi
+    phase=need
+    "$1"
+    phase=want
+    if [ "$points_bad" != 0 ]; then stop 'a requirement is not met, which only the earlier steps have revealed'; fi
+}
+
 # leave_to_people [--fault ID TEXT] CONDITION TASK ADVICE COMMAND...: reports a manual task unless the command succeeds.
 # Only verify fails on it.
 leave_to_people() {

@@ -499,8 +499,9 @@ print_encoded_user_entries() {
 
 # has_unapplied_sdn_files: returns whether an SDN configuration file has changed since the last activation.
 has_unapplied_sdn_files() {
-    [ -n "$(find /etc/pve/sdn -name '*.cfg' ! -name ipams.cfg ! -name dns.cfg \
-        -newer /etc/pve/sdn/.running-config 2>/dev/null)" ]
+    [ -e /etc/pve/sdn/.running-config ] || return 1
+    [ -n "$(query_tree /etc/pve/sdn -name '*.cfg' ! -name ipams.cfg ! -name dns.cfg \
+        -newer /etc/pve/sdn/.running-config)" ]
 }
 
 # find_dropped_objects: sets $dropped_objects to the verdicts "access NAME" and "stays NAME", for the output, the plan

@@ -16,6 +16,19 @@ try_query() {
     observe_query optional "$@"
 }
 
+# query_file PATH...: prints those of the files that exist. A file in /etc/pve can fail at any time, as while
+# pve-cluster restarts, and must not pass for an empty one.
+query_file() {
+    for queried_file in "$@"; do
+        if [ -e "$queried_file" ]; then run_query cat "$queried_file" || return; fi
+    done
+}
+
+# query_tree PATH [TEST...]: prints the files at or below the path that pass these tests of find, if the path exists.
+query_tree() {
+    if [ -e "$1" ]; then run_query find "$@" -type f; fi
+}
+
 # observe_query needed|optional COMMAND...: the shell replaces its subshell by the program, so this starts no other.
 observe_query() {
     { query_message=$(shift && "$@" 2>&1 >&6 6>&-) && return 0; } 6>&1
@@ -31,18 +44,23 @@ hide_messages() {
 }
 
 # record_query STATUS MESSAGE needed|optional COMMAND...: records the query unless it has answered no. Returns STATUS.
+# A script that records none gets the message of a needed query at once.
 record_query() {
     query_status=$1 query_text=$2 query_kind=$3
     shift 3
-    if [ -z "${query_log:-}" ]; then return "$query_status"; fi
     while :; do
         case $1 in
             env | *=* | timeout | -k | [0-9]* | hide_messages | limit_disk_query) shift ;;
             *) break ;;
         esac
     done
-    if ! is_negative_answer "$query_status" "$query_text" "$@"; then
-        if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if is_negative_answer "$query_status" "$query_text" "$@"; then return "$query_status"; fi
+    if [ "$query_status" = 124 ]; then query_text=${query_text:-No answer within the time limit.}; fi
+    if [ "$query_kind" = optional ] && ! command -v "$1" >/dev/null; then
+        : # the caller does without the program
+    elif [ -z "${query_log:-}" ]; then
+        if [ "$query_kind" = needed ]; then printf '%s\n' "$query_text" >&2; fi
+    else
         # An empty file can be created even if /run is full.
         (
             umask 077
@@ -52,10 +70,16 @@ record_query() {
     return "$query_status"
 }
 
-# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. So has
-# one that is not installed; status 127 alone could also mean a missing library.
+# is_negative_answer STATUS MESSAGE COMMAND...: returns whether a program that has not succeeded has answered no. A
+# missing program has done so only if the objects that it is asked about cannot exist without it.
 is_negative_answer() {
-    command -v "$3" >/dev/null || return 0
+    if ! command -v "$3" >/dev/null; then
+        case $3 in
+            lvs | vgs | pvs | zfs | zpool | zdb | ceph | qm | pct) return 0 ;;
+            dpkg* | rpm | udevadm | pveversion | pvesubscription) return 0 ;;
+            *) return 1 ;;
+        esac
+    fi
     case $3:$1:$2 in
         # The reader of its output has found what it needs, and has ended.
         "$3":141:* | "$3":?:*Broken?pipe*) ;;
@@ -67,11 +91,13 @@ is_negative_answer() {
         systemctl:1:Failed?to?get?unit?file?state*No?such?file?or?directory) ;;
         systemctl:1:*not?a?native?service*) ;; # "is-enabled" for a disabled SysV script
         # ceph exits with the error number: ENOENT, and EAGAIN or EBUSY for "ok-to-stop".
-        ceph:2:*ENOENT* | ceph:11:* | ceph:16:*) ;;
+        ceph:2:*ENOENT*) ;;
+        ceph:11:* | ceph:16:*) case "$*" in *' ok-to-stop '*) ;; *) return 1 ;; esac ;;
         dpkg-query:1:*) ;; # any other error has status 2
         ip:*does?not?exist* | ip:*Cannot?find?device*) ;;
         lsblk:32:* | lsblk:1:*not?a?block?device) ;;
         ??s:5:*not?found* | ??s:5:*Failed?to?find* | lvs:5:*Invalid?path*) ;; # lvs, vgs and pvs
+        # LVM also cannot use a disk whose volume group it skips; see list_disk_users.
         pvs:5:*Cannot?use* | pvs:5:*No?physical?volume?label*) ;;
         openssl:1:*unexpected?eof?while?reading*) ;; # a server has answered, and has closed the connection
         ping:1:* | ping:2:*unreachable* | ping:2:*not?known* | ping:2:*name?resolution*) ;;

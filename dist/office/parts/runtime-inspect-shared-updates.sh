@@ -1,6 +1,6 @@
 # is_update_unfinished: returns whether update.sh has begun an update, an upgrade or a stop, and has not ended it.
 is_update_unfinished() {
-    [ -e /etc/pve/pvegen-upgrade ] || [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ]
+    [ -e /etc/pve/pvegen-upgrade ] || [ -n "$(query_tree /etc/pve/pvegen-update)" ]
 }
 
 # is_update_script FILE: returns whether it is the update.sh of any pvegen release.

@@ -143,8 +143,8 @@ is_needed_unit() {
 # is_nftables_firewall_used: returns whether the firewall is enabled, and this node has the option nftables.
 # pve-firewall then loads no rules (update in PVE::Firewall).
 is_nftables_firewall_used() {
-    grep -q -s -i -e '^[[:blank:]]*enable: *[1-9]' /etc/pve/firewall/cluster.fw &&
-        grep -q -s -i -e '^[[:blank:]]*nftables: *1' "/etc/pve/nodes/$node/host.fw"
+    query_file /etc/pve/firewall/cluster.fw | grep -q -i -e '^[[:blank:]]*enable: *[1-9]' &&
+        query_file "/etc/pve/nodes/$node/host.fw" | grep -q -i -e '^[[:blank:]]*nftables: *1'
 }
 
 # describe_restore_unit UNIT VERB...: describes the systemctl commands, for a plan.

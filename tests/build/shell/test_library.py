@@ -22,8 +22,8 @@ CALLERS = "".join(text + "\n" for path, text in SOURCES.items() if path.parent.n
 
 
 def test_a_script_gets_what_it_calls_with_the_dependencies_and_nothing_else() -> None:
-    selected = library.select_definitions('# has_quorum\nfor job in $(read_replication_jobs); do echo "it\'s"; done\n')
-    assert set(selected) == {"read_replication_jobs", "read_sections", "awk_sections"}
+    selected = library.select_definitions('# has_quorum\nfor id in $(parse_storages); do echo "it\'s"; done\n')
+    assert set(selected) == {"parse_storages", "awk_sections"}
 
 
 def test_a_custom_script_keeps_its_own_function_of_the_same_name() -> None:

@@ -37,6 +37,23 @@ def test_a_guest_of_another_node_uses_a_lun_by_its_path(tmp_path: Path, name: st
     assert users == (["scsi1 of VM 100 on pve2"] if is_shared else [])
 
 
+@pytest.mark.parametrize(
+    ("signature", "programs", "is_used"),
+    [
+        ("LVM2_member", "pvs() { echo '  Cannot use PV /dev/sdb in foreign VG guests.' >&2; return 5; }", True),
+        ("LVM2_member", "pvs() { echo '   '; }", False),
+        ("ext4", "pvs() { echo '  Failed to find physical volume' >&2; return 5; }", False),
+        ("zfs_member", "pvs() { :; }; unset -f zdb; PATH=/usr/bin", True),
+        ("zfs_member", "pvs() { :; }", False),
+    ],
+)
+def test_volumes_that_cannot_be_listed_count_as_users(
+    tmp_path: Path, signature: str, programs: str, is_used: bool
+) -> None:
+    commands = f"wipefs() {{ echo 0x218,uuid,,{signature}; }}; {programs}; list_volume_users {tmp_path}/lun"
+    assert len(run_disk_functions(tmp_path, commands)) == is_used
+
+
 def test_the_hidden_volumes_of_an_unfinished_thin_pool_are_no_users(tmp_path: Path) -> None:
     commands = f"""
         pvs() {{ printf '  tank %s\\n' '[lvol0_pmspare]' '[tank_tdata]' '[other_tdata]' ''; }}

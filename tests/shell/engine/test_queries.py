@@ -49,6 +49,7 @@ def test_a_negative_answer_permits_the_change(tmp_path: Path) -> None:
 NEGATIVE_ANSWERS = [
     ("vgs data", 5, '  Volume group "data" not found\n  Cannot process volume group data'),
     ("pvs /dev/example", 5, "  Cannot use /dev/example: device not found"),
+    ("ceph mds ok-to-stop pve1", 16, "Error EBUSY: one or more filesystems is currently degraded"),
     ("systemctl is-enabled example", 4, ""),
     ("ip link show dev example", 1, 'Device "example" does not exist.'),
     ("ping pve2", 2, "ping: connect: Network is unreachable"),
@@ -66,6 +67,7 @@ NEGATIVE_ANSWERS = [
 FAILURES = [
     ("vgs data", 4, "  /proc/devices: fopen failed: No such file or directory"),
     ("ip address show to x", 1, 'Error: any valid prefix is expected rather than "x".'),
+    ("ceph osd tree", 11, "Error EAGAIN: try again"),
     ("pvecm status", 1, "Cannot initialize CMAP service"),
     ("rpm -q a", 1, "error: cannot open Packages database in /var/lib/rpm\npackage a is not installed"),
     ("zfs list", 1, "Failed to initialize the libzfs library."),
@@ -81,9 +83,25 @@ def test_a_negative_answer_is_distinguished_from_a_failure(tmp_path: Path, answe
     assert result.output == ("failed\n" if answer in FAILURES else "answered\n")
 
 
-def test_a_program_that_is_not_installed_has_answered_no(tmp_path: Path) -> None:
-    _, result = run_step(tmp_path, ":", "run_query zpool list; has_failed_query || echo answered")
-    assert result.output == "answered\n"
+@pytest.mark.parametrize(
+    ("query", "verdict"),
+    [("run_query zpool list", "answered"), ("try_query ping pve2", "answered"), ("run_query ping pve2", "failed")],
+)
+def test_a_missing_program_answers_only_questions_about_its_own_objects(
+    tmp_path: Path, query: str, verdict: str
+) -> None:
+    _, result = run_step(
+        tmp_path, ":", f"(PATH=/nonexistent; {query}); has_failed_query && echo failed || echo answered"
+    )
+    assert result.output == f"{verdict}\n"
+
+
+def test_a_missing_file_is_empty_but_an_unreadable_one_is_a_failed_query(tmp_path: Path) -> None:
+    commands = (
+        "for path in /root/missing /root/; do query_file $path; has_failed_query && echo failed || echo answered; done"
+    )
+    _, result = run_step(tmp_path, ":", commands)
+    assert result.output == "answered\nfailed\n"
 
 
 def test_a_healthy_query_passes_its_output_on_and_writes_nothing(tmp_path: Path) -> None:

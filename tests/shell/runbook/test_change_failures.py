@@ -65,6 +65,20 @@ def test_the_script_runs_only_a_due_step_as_root_on_a_member(tmp_path: Path) -> 
     assert pve.calls == []
 
 
+@pytest.mark.parametrize("is_back", [False, True])
+def test_a_restart_of_pve_cluster_permits_no_removal(tmp_path: Path, is_back: bool) -> None:
+    """The guest is out of sight from the first ping on, as all files are while /etc/pve is not mounted."""
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
+    pve.set_offline("pve2")
+    (guest := pve.pve / "nodes/pve2/lxc/100.conf").touch()
+    (tmp_path / "pmxcfs.pid").write_text("100\n")
+    restart = f"echo 200 >{tmp_path}/pmxcfs.pid" if is_back else f"rm -f {pve.pve}/.members"
+    (tmp_path / "bin/ping").write_text(f"#!/bin/sh\nrm -f {guest}; {restart}; exit 1\n")
+    status, output = pve.call("pve1", "4")
+    assert status == 78 and "pve-cluster has stopped or restarted" in output
+    assert pve.calls == []
+
+
 def test_the_progress_shows_a_failed_query_and_no_advice_that_depends_on_it(tmp_path: Path) -> None:
     pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
     pve.set_offline("pve2")

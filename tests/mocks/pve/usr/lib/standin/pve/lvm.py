@@ -70,6 +70,9 @@ def pvs(words: list[str]) -> None:
         hidden = ["lvol0_pmspare"] if "spare" in disk or "thinpool" in disk else []
         hidden += [f"{disk['thinpool']}_{part}" for part in ("tdata", "tmeta") if "thinpool" in disk]
         rows += [row | {"lv_name": f"[{name}]"} for name in hidden] or [row]
+    # A physical volume without a group is listed too.
+    orphan = {"vg_name": "", "lv_name": "", "lv_count": "0", "pv_count": "0", "vg_free": "0"}
+    rows += [orphan | {"pv_name": device} for device, disk in disks.items() if disk.get("other") == "LVM2_member"]
     _report([*words[:-1], str(Path(words[-1]).resolve())], rows, "pv_name")
 
 
