@@ -38,7 +38,14 @@ $(list_backup_guests)
 END
 }
 
-# list_backup_guests: prints "missing ID VMID", "job ID TARGET SELECTION GUEST..." and "unsaved - GUESTS" records.
+# has_job_without_hook STORAGE: returns whether an enabled job saves guests of this node there, and runs no hook script.
+# A hook script can enable the storage before the job activates it (new in PVE::VZDump).
+has_job_without_hook() {
+    if grep -q -s -e '^script:[[:space:]]*[^[:space:]]' /etc/vzdump.conf; then return 1; fi
+    list_backup_guests | awk -v target="storage=$1" '$1 == "unhooked" && $3 == target { found = 1 } END { exit !found }'
+}
+
+# list_backup_guests: prints records such as "missing ID VMID" and "job ID TARGET SELECTION GUEST...".
 list_backup_guests() {
     {
         printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf

@@ -6,6 +6,7 @@
 # It prints, for the enabled jobs that run on Node:
 #   missing ID VMID                   for each guest that a job names, but that does not exist
 #   job ID TARGET SELECTION GUESTS    for each job that has guests on Node; backup_failure.awk explains the fields
+#   unhooked ID TARGET                for each of those that has no hook script
 #   unsaved - GUESTS                  once, if Node has guests that none of them saves and no job excludes
 
 function add_guest(path,    parts, depth, guest, i) {
@@ -61,7 +62,9 @@ function print_job(job,    guests, i) {
         IsSaved[OwnGuests[i]] = 1
         guests = guests " " OwnGuests[i]
     }
-    if (guests != "") print "job", JobIds[job], get_target(job), get_selection(job) guests
+    if (guests == "") return
+    print "job", JobIds[job], get_target(job), get_selection(job) guests
+    if (get_option(job, "script") == "") print "unhooked", JobIds[job], get_target(job)
 }
 
 function print_unsaved_guests(    guests, i) {

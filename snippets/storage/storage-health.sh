@@ -31,6 +31,9 @@ expect_backup_storages() {
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
+        elif is_disabled_storage "$storage_id" && has_job_without_hook "$storage_id"; then
+            report_job_failure {{ fault("storage.disabled_target", id=v("$storage_id")) }} '' \
+                {{ m("storage.disabled_target_do", id=v("$storage_id")) }}
         elif read_storages | cut -d ' ' -f 1 | grep -q -x -F -e "$storage_id"; then
             # A hook script may enable it for the job, or this node may have no guests.
             note "also: "{{ m("storage.disabled_target", id=v("$storage_id")) }}
@@ -38,6 +41,11 @@ expect_backup_storages() {
             failed {{ fault("storage.missing_target", id=v("$storage_id")) }} help {{ m("storage.missing_target_do") }}
         fi
     done
+}
+
+# is_disabled_storage ID: returns whether it has the option "disable". pvesm also calls those of other nodes disabled.
+is_disabled_storage() {
+    read_storages | awk -v id="$1" '$1 == id && $4 == 0 { found = 1 } END { exit !found }'
 }
 
 # report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if

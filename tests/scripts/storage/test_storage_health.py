@@ -60,6 +60,8 @@ def test_a_read_only_storage_passes_if_nothing_writes_to_it(make: Make) -> None:
     assert support.verify(box).expect(1).failures == ["storage nas is not active on this node"]
     box.run("pvesm set nas --disable 1").check()
     assert "also: a backup job writes to storage nas, which is disabled" in support.verify(box).expect(0).stdout
+    box.run("echo 'memory: 64' >/etc/pve/local/qemu-server/100.conf").check()
+    assert support.verify(box).expect(1).failure_ids == ["storage.disabled_target|id=nas"]
     box.run("pvesm remove nas").check()
     assert support.verify(box).expect(1).failures == ["a backup job writes to storage nas, which does not exist"]
 
