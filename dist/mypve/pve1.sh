@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='41ae5ee6135eca7efba6db52ba1678c951be4654a8821f775897ed1788bc6f81'
+digest='bb1a449d564de9ba2732066815fdab4c4ec2397eb4abd330487fc9f93d3f097e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -588,7 +588,7 @@ end_admission() {
 
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results 8f096f462bcad4fd06af0eb416aa0cd9107de079ef378f9bf3f7d9b2a8622ce4
+# CHAPTER backup-results f7ff7a73aa5def6770dff9ca1507a423e08aa8d6333701ffd654f278a94cb8ba
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -601,6 +601,7 @@ awk_backup_guests='
 # It prints, for the enabled jobs that run on Node:
 #   missing ID VMID                   for each guest that a job names, but that does not exist
 #   job ID TARGET SELECTION GUESTS    for each job that has guests on Node; backup_failure.awk explains the fields
+#   unhooked ID TARGET                for each of those that has no hook script
 #   unsaved - GUESTS                  once, if Node has guests that none of them saves and no job excludes
 
 function add_guest(path,    parts, depth, guest, i) {
@@ -656,7 +657,9 @@ function print_job(job,    guests, i) {
         IsSaved[OwnGuests[i]] = 1
         guests = guests " " OwnGuests[i]
     }
-    if (guests != "") print "job", JobIds[job], get_target(job), get_selection(job) guests
+    if (guests == "") return
+    print "job", JobIds[job], get_target(job), get_selection(job) guests
+    if (get_option(job, "script") == "") print "unhooked", JobIds[job], get_target(job)
 }
 
 function print_unsaved_guests(    guests, i) {
@@ -847,7 +850,14 @@ $(list_backup_guests)
 END
 }
 
-# list_backup_guests: prints "missing ID VMID", "job ID TARGET SELECTION GUEST..." and "unsaved - GUESTS" records.
+# has_job_without_hook STORAGE: returns whether an enabled job saves guests of this node there, and runs no hook script.
+# A hook script can enable the storage before the job activates it (new in PVE::VZDump).
+has_job_without_hook() {
+    if grep -q -s -e '^script:[[:space:]]*[^[:space:]]' /etc/vzdump.conf; then return 1; fi
+    list_backup_guests | awk -v target="storage=$1" '$1 == "unhooked" && $3 == target { found = 1 } END { exit !found }'
+}
+
+# list_backup_guests: prints records such as "missing ID VMID" and "job ID TARGET SELECTION GUEST...".
 list_backup_guests() {
     {
         printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf
@@ -6273,7 +6283,7 @@ save_unsafe_keys() {
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 4112112b781096ed04e7ef7b7129605c66354dd60429d4b6f131a26705d82ce1
+# CHAPTER storage-health 190a94cb558df0328056a175392f243a9c6463c0fee58e1ec86c8d653bd6a64f
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -6302,6 +6312,9 @@ expect_backup_storages() {
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
+        elif is_disabled_storage "$storage_id" && has_job_without_hook "$storage_id"; then
+            report_job_failure --fault "storage.disabled_target|id=$storage_id" "a backup job writes to storage $storage_id, which is disabled on this node" '' \
+                "The job fails at its next run. Disable the job or give it another storage in the description, or enable the storage: pvesm set $storage_id --disable 0"
         elif read_storages | cut -d ' ' -f 1 | grep -q -x -F -e "$storage_id"; then
             # A hook script may enable it for the job, or this node may have no guests.
             note "also: ""a backup job writes to storage $storage_id, which is disabled on this node"
@@ -6309,6 +6322,11 @@ expect_backup_storages() {
             failed --fault "storage.missing_target|id=$storage_id" "a backup job writes to storage $storage_id, which does not exist" help 'If the storage is described, fix the failure of its own step, and run apply. Otherwise add it to the description, or give the job another storage.'
         fi
     done
+}
+
+# is_disabled_storage ID: returns whether it has the option "disable". pvesm also calls those of other nodes disabled.
+is_disabled_storage() {
+    read_storages | awk -v id="$1" '$1 == id && $4 == 0 { found = 1 } END { exit !found }'
 }
 
 # report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if

@@ -334,14 +334,14 @@ def list_unstorable_retention(described: Mapping[str, Any], stored: Mapping[str,
 def keeps_fewer_backups(old: object, new: object, key: str) -> bool:
     """Return whether the change of one retention key of a job or storage may delete existing backups.
 
-    If all counts are 0, all backups are kept. A count that was not described may have been higher.
+    If all counts are 0, all backups are kept.
     """
     old_count, new_count = getattr(old, key), getattr(new, key)
     if new_count is None or not any(getattr(new, name) for name in KEEP):
         return False
-    if old_count is None or not any(getattr(old, name) for name in KEEP):
+    if not any(getattr(old, name) for name in KEEP):
         return True
-    return bool(new_count < old_count)
+    return bool(new_count < (old_count or 0))
 
 
 def list_options_that_keep_volumes() -> list[str]:

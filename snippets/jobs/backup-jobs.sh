@@ -6,6 +6,7 @@
 want_job() {
     job_id=$1
     shift
+    if [ "$phase" = need ]; then remember_job_options "$@"; fi
     if is_unpruned_job "job/$job_id" "$@"; then set -- "$@" unset:prune-backups; fi
     # Some updates also require the schedule and the storage.
     thing_always='schedule storage' thing_guard=guard_pruning
@@ -15,6 +16,13 @@ want_job() {
     if is_applying && [ -n "$makes" ] && is_recorded_as_unpruned "job/$job_id"; then
         is_unpruned_job "job/$job_id" "$@" || record_unpruned_job end "job/$job_id" || :
     fi
+}
+
+# remember_job_options WORD...: adds the options of the job $job_id to $described_job_options.
+remember_job_options() {
+    for job_option in "$@"; do
+        described_job_options="${described_job_options:-}${line_break}job/$job_id $job_option"
+    done
 }
 
 # is_unpruned_job OBJECT WORD...: returns whether the job keeps all backups only because create_unpruned_job made it so.

@@ -7,10 +7,12 @@
     $removed_part, a plan lists the change as a removal. #!}
 
 # shellcheck disable=SC2016 # awk text
-awk_pruning={{ awk("jobs/pruning") }}
+awk_pruning={{ awk("jobs/pruning", "jobs/schedules") }}
 
-# The options that decide which backups are pruned: by their number, and by their guests and place.
+# The options that decide which backups are pruned: by their number, by the runs that add to it, and by their guests
+# and place.
 retention_options='prune-backups maxfiles remove'
+frequency_options='schedule dow starttime protected'
 coverage_options='enabled storage vmid pool all exclude node namespace subdir content-dirs'
 
 # guard_pruning WORD...: does the work of reconcile_thing for a job or storage that differs.
@@ -59,17 +61,41 @@ with_pruning_consent() {
 }
 
 # reconcile_without_pruning WORD...: makes the other changes of $thing. If the old retention loses no backup, a job gets
-# its new guests and storage too.
+# its new schedule too. If the old schedule then loses none, it gets its new guests and storage.
 reconcile_without_pruning() {
     withheld_effect=$pruning_effect withheld_diff=$thing_lacks withheld_options=$retention_options
-    overriding_options "$withheld_options" thing_is "$@"
+    withholding_options "$withheld_options" thing_is "$@"
     if is_pruning_withheld; then
-        withheld_options="$retention_options $coverage_options" backup_change='' pruning_effect=''
-        # Some updates of a job require its storage.
-        if value_of "$thing" storage; then withheld_options="$withheld_options storage=$value"; fi
+        withheld_options="$withheld_options $frequency_options"
+        withholding_options "$withheld_options" thing_is "$@"
+        if is_pruning_withheld; then
+            withheld_options="$withheld_options $coverage_options" backup_change='' pruning_effect=''
+        fi
     fi
-    with_pruning_consent overriding_options "$withheld_options" reconcile_thing "$@"
+    with_pruning_consent withholding_options "$withheld_options" reconcile_thing "$@"
     report_withheld_pruning "$withheld_effect" "$withheld_diff"
+}
+
+# withholding_options OPTIONS COMMAND...: runs the command without its words for these options. Some updates of a job
+# require its storage and schedule, so it gets the present ones instead.
+withholding_options() {
+    unchanged_options=$1
+    shift
+    if is_word storage "$unchanged_options" && value_of "$thing" storage; then
+        unchanged_options="$unchanged_options storage=$value"
+    fi
+    if is_word schedule "$unchanged_options" && value_of "$thing" schedule-as-written; then
+        overriding_options "$unchanged_options" with_schedule "$value" "$@"
+    else
+        overriding_options "$unchanged_options" "$@"
+    fi
+}
+
+# with_schedule SCHEDULE COMMAND...: runs the command with that further option.
+with_schedule() {
+    added_word=schedule=$1
+    shift
+    "$@" "$added_word"
 }
 
 # overriding_options OPTIONS COMMAND...: runs the command without its words for each KEY in OPTIONS, and with each
@@ -89,14 +115,18 @@ overriding_options() {
 }
 
 # create_unpruned_job WORD...: creates the job $thing so that it keeps all backups. With "remove" off instead, it would
-# fail at its limit (exec_backup_task in PVE::VZDump).
+# fail at its limit (exec_backup_task in PVE::VZDump). If its runs would use up another job's retention, it must wait.
 create_unpruned_job() {
-    if is_applying && ! is_option_described prune-backups "$@" && ! record_unpruned_job add "$thing"; then
-        failed {{ fault("pruning.unrecorded", thing=v("$thing")) }}
-        return 0
+    withheld_effect=$pruning_effect withheld_options='prune-backups prune-backups=keep-all=1'
+    overriding_options "$withheld_options" thing_is "$@"
+    if ! is_pruning_withheld; then
+        if is_applying && ! is_option_described prune-backups "$@" && ! record_unpruned_job add "$thing"; then
+            failed {{ fault("pruning.unrecorded", thing=v("$thing")) }}
+            return 0
+        fi
+        with_pruning_consent overriding_options "$withheld_options" reconcile_thing "$@"
     fi
-    overriding_options 'prune-backups prune-backups=keep-all=1' reconcile_thing "$@"
-    report_withheld_pruning "$pruning_effect" ''
+    report_withheld_pruning "$withheld_effect" ''
 }
 
 # report_withheld_pruning EFFECT DIFF: reports the change that waits for a plan.
@@ -109,19 +139,47 @@ report_withheld_pruning() {
 # pruning. At the first such change, it reads today's settings.
 read_backup_change() {
     backup_change=$(printf '%s\n' "$thing_differs" | awk -v object="$thing" \
-        -v keys=" $retention_options $coverage_options " '
+        -v keys=" $retention_options $frequency_options $coverage_options " '
         { sub(/^hidden /, ""); sub(/^--delete /, "--") }
         /^--/ && $2 != "(hidden)" && index(keys, " " substr($1, 3) " ") { print object, substr($0, 3) }')
     if [ -z "$backup_change" ] || [ -n "${todays_backup_settings:-}" ]; then return 0; fi
     todays_backup_settings=$(list_backup_settings) || todays_backup_settings=''
 }
 
-# list_backup_settings: prints the guests, pools and options for jobs/pruning.awk. vzdump.conf is this node's.
+# list_backup_settings: prints the guests, pools and options for jobs/pruning.awk.
 list_backup_settings() {
     printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf
     read_user_entries | sed -n '/^pool:/p'
-    sed -n 's/^\([a-z-]*\):[[:space:]]*\([^#]*[^#[:space:]]\).*/defaults \1 \2/p' "$(existing /etc/vzdump.conf)" &&
-        cluster_values storage && cluster_values job && list_cron_jobs | print_object_values cron
+    look_member
+    for backup_node in ${member_nodes:-$node}; do
+        vzdump_conf=$(print_vzdump_conf "$backup_node") || return 1
+        printf '%s\n' "$vzdump_conf" |
+            sed -n 's/^\([a-z-]*\):[[:space:]]*\([^#]*[^#[:space:]]\).*/defaults\/'"$backup_node"' \1 \2/p'
+    done
+    cluster_values storage && cluster_values job && list_cron_jobs | print_object_values cron
+}
+
+# print_vzdump_conf NODE: prints that member's file, or this node's if the member does not answer. The API would show
+# the retention of a storage in place of the file's (defaults in PVE::API2::VZDump).
+print_vzdump_conf() {
+    if [ "$1" != "$node" ] && is_up "$1" && try_query ssh_to "$1=$(get_member_address "$1")" \
+        'test ! -e /etc/vzdump.conf || cat /etc/vzdump.conf'; then
+        return 0
+    fi
+    cat "$(existing /etc/vzdump.conf)"
+}
+
+# list_later_job_changes: prints "OBJECT KEY VALUE" for the schedules and guests of the jobs that this step has yet to
+# handle. A job that the plan removes counts as disabled.
+list_later_job_changes() {
+    printf '%s\n' "${described_job_options:-}" | awk -v handled=" $described " \
+        -v keys=" $frequency_options $coverage_options " '
+        !index(handled, " " $1 " ") && sub(/:?=/, " ") && index(keys, " " $2 " ")'
+    if is_following_plan; then
+        printf '%s\n' "${approved_plan:-}" | sed -n 's|^change exclusive removal \(job/.*\)|\1 enabled 0|p'
+    elif is_making_plan; then
+        judge_dropped_objects | sed -n 's|^deleted \(job/.*\)|\1 enabled 0|p'
+    fi
 }
 
 # count_pruned_backups: sets $pruning_effect if $backup_change lets the jobs delete further backups, or may do so.
@@ -130,8 +188,9 @@ count_pruned_backups() {
     look_member
     if [ -z "$todays_backup_settings" ] || ! pruning_questions=$(
         printf '%s\n' "$(read_storages | sed 's/^/storage /')" "$todays_backup_settings" \
-            earlier "${earlier_backup_changes:-}" change "$backup_change" |
-            awk -v Node="$node" -v Members="${member_nodes:-$node}" -v Version="${pve_version:-0}" "$awk_pruning"
+            earlier "${earlier_backup_changes:-}" change "$backup_change" later "$(list_later_job_changes)" |
+            awk -v Object="$thing" -v Node="$node" -v Members="${member_nodes:-$node}" -v Version="${pve_version:-0}" \
+                "$awk_pruning"
     ); then
         pruning_effect={{ m("pruning.unreadable") }}
         return 0
@@ -141,40 +200,45 @@ count_pruned_backups() {
     pruning_error=$(printf '%s\n' "$pruning_answers" | sed -n 's/^unknown //p' | head -n 1)
     if [ -n "$pruning_error" ]; then
         pruning_effect={{ m("pruning.unknown", error=v("$pruning_error")) }}
-    elif [ -n "$pruning_answers" ]; then
-        pruned_count=$(printf '%s\n' "$pruning_answers" | grep -c .)
+    elif pruned_count=$(printf '%s\n' "$pruning_answers" | grep -c -e ' remove '); then
         pruning_effect={{ m("pruning.count", count=v("$pruned_count")) }}
+    elif pruned_count=$(printf '%s\n' "$pruning_answers" | grep -c -e ' keep '); then
+        pruning_effect={{ m("pruning.at_risk", count=v("$pruned_count")) }}
     fi
 }
 
-# list_newly_pruned_backups <QUESTIONS: prints "backup NODE VOLUME" for each backup that only the new retention deletes,
-# and "unknown ERROR" if a lower one cannot be tried.
+# list_newly_pruned_backups <QUESTIONS: prints "NODE remove VOLUME" for each backup that only the new retention deletes
+# now. A job prunes after it has added its own backup, so a lower retention also prints "NODE keep VOLUME" for each
+# other backup, and "unknown ERROR" if it cannot be tried.
 list_newly_pruned_backups() {
     while read -r asked_node asked_storage comparison new_retention old_retentions asked_guests; do
-        if new_losses=$(subtract_todays_losses); then
-            printf '%s\n' "$new_losses" | sed -n "s/^./backup $asked_node &/p"
+        if new_marks=$(subtract_todays_losses); then
+            printf '%s\n' "$new_marks" | awk -v node="$asked_node" -v comparison="$comparison" '
+                $1 == "remove" || $1 == "keep" && comparison == "lower" { print node, $0 }'
         elif [ "$comparison" = lower ]; then
-            printf 'unknown %s\n' "$asked_storage on $asked_node: $new_losses"
+            printf 'unknown %s\n' "$asked_storage on $asked_node: $new_marks"
         fi
     done
 }
 
-# subtract_todays_losses: prints the backups of the current question that no retention of today deletes, or the error.
+# subtract_todays_losses: prints the marks of the new retention, without the backups that a retention of today deletes.
+# If it fails, it prints the error.
 subtract_todays_losses() {
-    losses=$(list_pruned_backups "$new_retention") || { printf '%s\n' "$losses" && return 1; }
+    marks=$(list_pruning_marks "$new_retention") || { printf '%s\n' "$marks" && return 1; }
     IFS=';'
     for old_retention in ${old_retentions#-}; do
-        if [ -z "$losses" ]; then break; fi
-        old_losses=$(list_pruned_backups "$old_retention") || { printf '%s\n' "$old_losses" && return 1; }
-        losses=$(printf '%s\n' "$old_losses" - "$losses" |
-            awk '!is_new { old[$0] } is_new && !($0 in old); /^-$/ { is_new = 1 }')
+        if [ -z "$marks" ]; then break; fi
+        old_marks=$(list_pruning_marks "$old_retention") || { printf '%s\n' "$old_marks" && return 1; }
+        marks=$(printf '%s\n' "$old_marks" - "$marks" |
+            awk '!is_new && $1 == "remove" { old[$2] } is_new && !($2 in old); /^-$/ { is_new = 1 }')
     done
-    printf '%s\n' "$losses"
+    printf '%s\n' "$marks"
 }
 
-# list_pruned_backups RETENTION: prints the backups of the current question that the retention deletes, or the error.
-# "pvesm prune-backups --dry-run" makes the same call (dryrun in PVE::API2::Storage::PruneBackups).
-list_pruned_backups() {
+# list_pruning_marks RETENTION: prints "keep|remove VOLUME" for the backups of the current question, or the error. It
+# omits protected and renamed backups, which are never pruned. "pvesm prune-backups --dry-run" makes the same call
+# (dryrun in PVE::API2::Storage::PruneBackups).
+list_pruning_marks() {
     if [ "$asked_node" = - ]; then printf '%s\n' {{ m("pruning.other_folder") }} && return 1; fi
     if ! dry_run=$(timeout -k 10 300 pvesh get "/nodes/$asked_node/storage/$asked_storage/prunebackups" \
         --prune-backups "$1" --output-format json </dev/null 2>&1) ||
@@ -186,7 +250,8 @@ list_pruned_backups() {
         { split($1, path, "/"); entries[path[2]]; field[path[2], path[3]] = $2 }
         END {
             for (i in entries)
-                if (field[i, "mark"] == "remove" && index(guests, " " field[i, "type"] "/" field[i, "vmid"] " "))
-                    print field[i, "volid"]
+                if (field[i, "mark"] ~ /^(keep|remove)$/ &&
+                    index(guests, " " field[i, "type"] "/" field[i, "vmid"] " "))
+                    print field[i, "mark"], field[i, "volid"]
         }'
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9c07ee517aef5bedcff93c395206e40d25b281439c5446d5211a9ebced898613'
+digest='2e2a049b4ca6d964d816eb3930fdfd66d8b59746c49e58e11b044ffba6e1e306'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results 8f096f462bcad4fd06af0eb416aa0cd9107de079ef378f9bf3f7d9b2a8622ce4
+# CHAPTER backup-results f7ff7a73aa5def6770dff9ca1507a423e08aa8d6333701ffd654f278a94cb8ba
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -13,6 +13,7 @@ awk_backup_guests='
 # It prints, for the enabled jobs that run on Node:
 #   missing ID VMID                   for each guest that a job names, but that does not exist
 #   job ID TARGET SELECTION GUESTS    for each job that has guests on Node; backup_failure.awk explains the fields
+#   unhooked ID TARGET                for each of those that has no hook script
 #   unsaved - GUESTS                  once, if Node has guests that none of them saves and no job excludes
 
 function add_guest(path,    parts, depth, guest, i) {
@@ -68,7 +69,9 @@ function print_job(job,    guests, i) {
         IsSaved[OwnGuests[i]] = 1
         guests = guests " " OwnGuests[i]
     }
-    if (guests != "") print "job", JobIds[job], get_target(job), get_selection(job) guests
+    if (guests == "") return
+    print "job", JobIds[job], get_target(job), get_selection(job) guests
+    if (get_option(job, "script") == "") print "unhooked", JobIds[job], get_target(job)
 }
 
 function print_unsaved_guests(    guests, i) {
@@ -259,7 +262,14 @@ $(list_backup_guests)
 END
 }
 
-# list_backup_guests: prints "missing ID VMID", "job ID TARGET SELECTION GUEST..." and "unsaved - GUESTS" records.
+# has_job_without_hook STORAGE: returns whether an enabled job saves guests of this node there, and runs no hook script.
+# A hook script can enable the storage before the job activates it (new in PVE::VZDump).
+has_job_without_hook() {
+    if grep -q -s -e '^script:[[:space:]]*[^[:space:]]' /etc/vzdump.conf; then return 1; fi
+    list_backup_guests | awk -v target="storage=$1" '$1 == "unhooked" && $3 == target { found = 1 } END { exit !found }'
+}
+
+# list_backup_guests: prints records such as "missing ID VMID" and "job ID TARGET SELECTION GUEST...".
 list_backup_guests() {
     {
         printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf

@@ -2,7 +2,7 @@
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 4112112b781096ed04e7ef7b7129605c66354dd60429d4b6f131a26705d82ce1
+# CHAPTER storage-health 190a94cb558df0328056a175392f243a9c6463c0fee58e1ec86c8d653bd6a64f
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -31,6 +31,9 @@ expect_backup_storages() {
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
+        elif is_disabled_storage "$storage_id" && has_job_without_hook "$storage_id"; then
+            report_job_failure --fault "storage.disabled_target|id=$storage_id" "a backup job writes to storage $storage_id, which is disabled on this node" '' \
+                "The job fails at its next run. Disable the job or give it another storage in the description, or enable the storage: pvesm set $storage_id --disable 0"
         elif read_storages | cut -d ' ' -f 1 | grep -q -x -F -e "$storage_id"; then
             # A hook script may enable it for the job, or this node may have no guests.
             note "also: ""a backup job writes to storage $storage_id, which is disabled on this node"
@@ -38,6 +41,11 @@ expect_backup_storages() {
             failed --fault "storage.missing_target|id=$storage_id" "a backup job writes to storage $storage_id, which does not exist" help 'If the storage is described, fix the failure of its own step, and run apply. Otherwise add it to the description, or give the job another storage.'
         fi
     done
+}
+
+# is_disabled_storage ID: returns whether it has the option "disable". pvesm also calls those of other nodes disabled.
+is_disabled_storage() {
+    read_storages | awk -v id="$1" '$1 == id && $4 == 0 { found = 1 } END { exit !found }'
 }
 
 # report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='afcabdac94260ef55c22abebac14659459deb0cca23459ea76c7d1da94d9eb4b'
+digest='6d1d671b8e754a8cf87fa0cdf29e62e38f1e91b185c4c0e43e06dd450300e063'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2ee3078be46b0742a3163d23e1a1757f33d8a03c58afdceb10a0ffab17995aa5'
+digest='09db7a065d662bbffc7f2efd68ae99ba7cc755e51601c0e3f9250dd84928765e'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -7,11 +7,10 @@ An edit's path is ("backup", NUMBER[, KEY]) or ("datacenter", KEY). `KEEP` has t
 
 from __future__ import annotations
 
-from pvegen.pve.datacenter import DAYS
 from pvegen.pve.storage import KEEP, keeps_fewer_backups
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import Edit
-from pvegen.tables.jobs.model import Backup
+from pvegen.tables.jobs.pruning import prunes_sooner
 
 
 def refine_risk(edit: Edit) -> dict[Risk, Risk]:
@@ -32,43 +31,18 @@ def _assess_job(edit: Edit) -> Risk | None:
         old = None
         job_id = edit.now
     new = next(job for job in edit.new.description.backup if job.id == job_id)
-    key = edit.path[-1]
+    key = str(edit.path[-1])
 
-    if key in KEEP:
-        return Risk.PRUNES_BACKUPS if keeps_fewer_backups(old, new, str(key)) else None
-    if key == "days":
-        runs_more_often = new.schedule is None and len(edit.now or DAYS) > len(edit.was or DAYS)
-        return Risk.PRUNES_BACKUPS if runs_more_often and _prunes_by_runs(new, edit) else None
-    if key == "remove" and edit.now:
-        return Risk.PRUNES_BACKUPS
     if (key == "script" or old is None) and getattr(new, "script", None):
         return Risk.BACKUP_HOOK
-    if _covers_further_backups(edit) and any(getattr(new, name) for name in KEEP):
+    # The retention that this turns on may be an undescribed one.
+    if key == "remove" and edit.now:
+        return Risk.PRUNES_BACKUPS
+    if key in KEEP and not keeps_fewer_backups(old, new, key):
+        return None
+    if prunes_sooner(edit.old.description, edit.new.description, job_id, key if old else None):
         return Risk.PRUNES_BACKUPS
     return None
-
-
-def _prunes_by_runs(job: Backup, edit: Edit) -> bool:
-    """Returns whether each further day of a job displaces an older backup.
-
-    A job without a retention has that of its storage (PVE::VZDump::new).
-    """
-    storages = [storage for storage in edit.new.description.storage if storage.id == job.storage]
-    for table in (job, *storages):
-        if any(getattr(table, name) is not None for name in KEEP):
-            has_count = any(getattr(table, name) for name in ("keep_last", "keep_hourly", "keep_daily"))
-            return has_count and getattr(job, "remove", None) is not False
-    return False
-
-
-def _covers_further_backups(edit: Edit) -> bool:
-    """Returns whether the job's retention may now apply to backups of other guests, or on another storage."""
-    key = edit.path[-1]
-    if key == "guests":
-        return bool(edit.was and set(edit.now or ()) - set(edit.was))
-    if key == "exclude":
-        return bool(set(edit.was or ()) - set(edit.now or ()))
-    return edit.kind == "added" or key in ("storage", "pool", "node")
 
 
 def _assess_datacenter_option(edit: Edit) -> Risk | None:

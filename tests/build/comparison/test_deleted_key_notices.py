@@ -31,7 +31,7 @@ def load_view(tables: str) -> View:
         ("", '[datacenter]\nkeyboard = "de"', "unset", "shared", "datacenter.keyboard"),
         ("", '[datacenter]\nmac_prefix = "02:AB"', "keeps-value", "left", "no value undoes it"),
         (JOB, "keep_monthly = 6", "keeps-value", "left", "keep_monthly = 0 would undo it"),
-        (JOB, "enabled = false", "reset", "shared", "removal:\n  job/nightly, enabled"),
+        (JOB, "enabled = false", "reset", "prunes_backups", "removal:\n  job/nightly, enabled"),
         (JOB, 'days = ["sat"]', "unset", "prunes_backups", "job/nightly, days"),
         (JOB, "guests = [100]", "widened", "widens", "removal:\n  job/nightly, guests"),
         (JOB, 'pool = "web"', "widened", "widens", "removal:\n  job/nightly, pool"),
@@ -51,7 +51,7 @@ def test_a_pool_in_place_of_guests_does_not_widen_the_job() -> None:
     old, new = load_view(JOB + "guests = [100]\n"), load_view(JOB + 'pool = "web"\n')
     assert list(list_deleted_keys(old, new)) == []
     risks = {effect.risk for change in compare_views(old, new).changes for effect in change.effects}
-    assert "shared" in risks and "widens" not in risks
+    assert "prunes_backups" in risks and "widens" not in risks
 
 
 def test_the_keys_of_a_deleted_built_in_object_are_named() -> None:

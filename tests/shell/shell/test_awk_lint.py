@@ -55,7 +55,7 @@ PROGRAMS = {
     "removals": ("shared/harmless", "shared/object_names", *(f"exclusive/{name}" for name in REMOVAL)),
     "realm-groups": ("access/realm_groups",),
     "backup-guests": ("jobs/backup_guests",),
-    "pruning": ("jobs/pruning",),
+    "pruning": ("jobs/pruning", "jobs/schedules"),
     "backup-failure": ("jobs/backup_failure",),
     "unsafe-packages": ("packages/unsafe",),
     "lacking-components": ("packages/components",),

@@ -1,0 +1,166 @@
+"""Finds the changes of backup jobs that delete existing backups sooner, as far as two descriptions show.
+
+The rules are those of a node script (snippets/jobs/pruning.awk), which also knows the backups and the undescribed jobs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import product
+from typing import NamedTuple
+
+from pvegen.describe.model.description import Description
+from pvegen.pve.calendar_event import count_periods
+from pvegen.pve.storage import KEEP
+from pvegen.tables.jobs.model import Backup
+
+Retention = tuple[int, ...]
+"""The counts in the order of `KEEP`. If all are 0, nothing is pruned."""
+
+
+class Selection(NamedTuple):
+    """The guests of a job. Without `guests` and `pool`, it has all but those in `exclude`."""
+
+    guests: Sequence[int]
+    pool: str | None
+    exclude: Sequence[int]
+
+
+class Job(NamedTuple):
+    """The settings of a job that affect pruning. `counts` has None for each retention key that is not described."""
+
+    schedule: str
+    storage: str
+    selection: Selection
+    node: str | None
+    is_enabled: bool
+    is_protected: bool
+    removes: bool
+    counts: tuple[int | None, ...]
+
+
+class Group(NamedTuple):
+    """The backups of one guest on one storage. `guest` is an ID, the name of its pool, or None for any other."""
+
+    storage: str
+    guest: int | str | None
+    node: str
+
+
+class History(NamedTuple):
+    """The retentions that prune a group, and the result of `count_periods` for the runs that add to it."""
+
+    retentions: list[Retention]
+    periods: tuple[int, ...]
+
+
+# The field of `Job` that each key sets. Another `time` gives the same number of runs.
+_FIELDS = {
+    "days": "schedule", "schedule": "schedule", "storage": "storage", "guests": "selection", "pool": "selection",
+    "exclude": "selection", "node": "node", "enabled": "is_enabled", "protected": "is_protected",
+    **dict.fromkeys(KEEP, "counts"),
+}  # fmt: skip
+_SAME_RUNS = (1,) * len(KEEP)
+
+
+def prunes_sooner(old: Description, new: Description, job_id: str, key: str | None) -> bool:
+    """Return whether the change of one key of a job, or a new job if `key` is None, shortens a guest's history.
+
+    It must do so by itself, and the changes of other jobs must not make up for it.
+    """
+    if key is not None and key not in _FIELDS:
+        return False
+    old_jobs = {table.id: _convert_job(table, None) for table in old.backup}
+    new_jobs = {table.id: _convert_job(table, old_jobs.get(table.id)) for table in new.backup}
+    job = new_jobs[job_id]
+
+    with_change = {**old_jobs, job_id: job}
+    without_change = dict(old_jobs)
+    if key is not None and job_id in old_jobs:
+        field = _FIELDS[key]
+        without_change[job_id] = job._replace(**{field: getattr(old_jobs[job_id], field)})
+    # A disabled job may be enabled at any time, so the changes of its retention count too.
+    paused_id = None if job.is_enabled else job_id
+
+    for group in _list_groups(job, [*old_jobs.values(), *new_jobs.values()], new):
+        changed = _get_history(with_change, group, new, paused_id)
+        if not _is_shorter(changed, _get_history(without_change, group, new, paused_id)):
+            continue
+        if _is_shorter(_get_history(new_jobs, group, new, paused_id), _get_history(old_jobs, group, old, paused_id)):
+            return True
+    return False
+
+
+def _convert_job(table: Backup, earlier: Job | None) -> Job:
+    """A deleted retention key, `protected` or `remove` keeps its `earlier` value on the cluster."""
+    counts = [getattr(table, name) for name in KEEP]
+    is_protected, removes = getattr(table, "protected", None), getattr(table, "remove", None)
+    if earlier:
+        counts = [old if new is None else new for old, new in zip(earlier.counts, counts, strict=True)]
+        is_protected = earlier.is_protected if is_protected is None else is_protected
+        removes = earlier.removes if removes is None else removes
+    return Job(
+        schedule=table.schedule or f"{','.join(table.days or ())} {table.time}",
+        storage=table.storage,
+        selection=Selection(table.guests, table.pool, table.exclude or ()),
+        node=table.node,
+        is_enabled=table.enabled is not False,
+        is_protected=bool(is_protected),
+        removes=removes is not False,
+        counts=tuple(counts),
+    )
+
+
+def _list_groups(job: Job, all_jobs: Sequence[Job], description: Description) -> Iterator[Group]:
+    """Yield the groups that `job` adds backups to, with one guest for each set of jobs that may cover it."""
+    guests: set[int | str | None] = {None}
+    for other in all_jobs:
+        guests.update(other.selection.guests, other.selection.exclude, [other.selection.pool])
+    covering_sets = set()
+    for guest, node in product(guests, description.node):
+        group = Group(job.storage, guest, node.name)
+        covering_set = tuple(_covers(other, group) for other in all_jobs)
+        if _covers(job, group) and covering_set not in covering_sets:
+            covering_sets.add(covering_set)
+            yield group
+
+
+def _covers(job: Job, group: Group) -> bool:
+    if job.storage != group.storage or job.node not in (None, group.node):
+        return False
+    if job.selection.guests:
+        return group.guest in job.selection.guests
+    if job.selection.pool:
+        return group.guest == job.selection.pool
+    return group.guest not in job.selection.exclude
+
+
+def _get_history(jobs: dict[str, Job], group: Group, description: Description, paused_id: str | None) -> History:
+    covering = {job_id: job for job_id, job in jobs.items() if _covers(job, group)}
+    pruning = [job for job_id, job in covering.items() if job.removes and (job.is_enabled or job_id == paused_id)]
+    retentions = [_get_retention(job, description) for job in pruning]
+    # A retention does not count protected backups.
+    schedules = [job.schedule for job in covering.values() if job.is_enabled and not job.is_protected]
+    return History([retention for retention in retentions if any(retention)], count_periods(schedules))
+
+
+def _get_retention(job: Job, description: Description) -> Retention:
+    """A job without a retention has that of its storage (new in PVE::VZDump)."""
+    counts = job.counts
+    for storage in description.storage:
+        if storage.id == job.storage and all(count is None for count in counts):
+            counts = tuple(getattr(storage, name) for name in KEEP)
+    return tuple(count or 0 for count in counts)
+
+
+def _is_shorter(new: History, old: History) -> bool:
+    """Return whether a new retention has a lower count than each old one, or one that is used up in less time."""
+    for retention in new.retentions:
+        for new_periods, old_periods in ((_SAME_RUNS, _SAME_RUNS), (new.periods, old.periods)):
+            if all(_has_lower_count(retention, new_periods, other, old_periods) for other in old.retentions):
+                return True
+    return False
+
+
+def _has_lower_count(new: Retention, new_periods: Sequence[int], old: Retention, old_periods: Sequence[int]) -> bool:
+    return any(new[index] * old_periods[index] < old[index] * new_periods[index] for index in range(len(KEEP)))
