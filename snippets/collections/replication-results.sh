@@ -3,21 +3,44 @@
 # configuration (job_status in PVE::ReplicationState).
 # CHAPTER replication-results {{ digest }}
 
-# check_replication_results replication.cfg/ID: reports an enabled job that has failed three times in a row. Proxmox VE
-# retries after 5 and 10 minutes, so a reboot of the target is no fault.
+# check_replication_results replication.cfg/ID: reports an enabled job that cannot run, or has failed three times in a
+# row. Proxmox VE retries after 5 and 10 minutes, so a reboot of the target is no fault.
 check_replication_results() {
     read_job_options "$1" || return 0
     set -- "${1#*/}"
     case $(get_job_option disable) in 1 | yes | on | true) return 0 ;; esac
     # The state of a guest that has left stays until the next run (purge_old_states).
     if [ "$(find_guest_node "${1%-*}")" != "$node" ]; then return 0; fi
-    replication_path=/${1%-*}/local_$(get_job_option target)
+    job_target=$(get_job_option target)
+    absent_storages=$(list_storages_absent_from "$job_target" "${1%-*}" | paste -s -d ' ' -)
+    if [ -n "$absent_storages" ]; then
+        report_job_failure {{ fault("replication.no_storage", id=v("$1"), target=v("$job_target"), storages=v("$absent_storages")) }} '' \
+            {{ m("replication.no_storage_do", target=v("$job_target")) }}
+        return 0
+    fi
+    replication_path=/${1%-*}/local_$job_target
     replication_state=$(read_json /var/lib/pve-manager/pve-replication-state.json)
     case $(printf '%s\n' "$replication_state" | select_value "$replication_path/fail_count") in
         '' | 0 | 1 | 2) return 0 ;;
     esac
     job_error=$(printf '%s\n' "$replication_state" | select_value "$replication_path/error")
     report_job_failure {{ fault("replication.last_runs", id=v("$1")) }} "$job_error" {{ m("replication.last_runs_do", id=v("$1"), name=v("$node")) }}
+}
+
+# list_storages_absent_from TARGET VMID: prints the storages of this node's guest that are replicated, but not enabled
+# on the target. Proxmox VE creates such a job, and each run fails (prepare_local_job in PVE::CLI::pvesr).
+list_storages_absent_from() {
+    { read_storages | sed 's/^/storage /' && list_attached_disks "$node" "$2" | sed 's/^/disk /'; } |
+        awk -v target="$1" '
+            $1 == "storage" {
+                id = $2; is_shared = $4; is_enabled = $5; nodes = $6
+                is_on_target = nodes == "-" || index("," nodes ",", "," target ",")
+                is_absent[id] = !is_shared && !(is_enabled && is_on_target)
+            }
+            $1 == "disk" {
+                is_replicated = $6; id = substr($7, 1, index($7, ":") - 1)
+                if (is_replicated && is_absent[id] && !seen[id]++) print id
+            }'
 }
 
 # read_job_options OBJECT: sets $job_options to the job's lines of cluster_values. Fails if this run does not judge it.

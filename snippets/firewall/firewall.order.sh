@@ -53,6 +53,29 @@ warn_of_rule_effect() {
     esac
 }
 
+# verify_allowed_ports: fails for each port of the group pvegen-allow that an earlier rule closes on this node.
+verify_allowed_ports() {
+    case $firewall_records in *'rule GROUP pvegen-allow'*) ;; *) return 0 ;; esac
+    # An undescribed rule that may do so has already been reported.
+    if [ -n "$(list_firewall_records overrides)" ]; then return 0; fi
+    closed_ports=$(print_firewall_files present | judge_rule_order '')
+    case $closed_ports in *'closes '{{ m("firewall.unreadable") }}) stop {{ m("firewall.unreadable") }} ;; esac
+    for_each_line report_closed_port "$(printf '%s\n' "$closed_ports" | sed -n "s|^closed node/$node ||p")"
+}
+
+# report_closed_port "NAME RULE": reports that the named rule blocks all that the other one would accept.
+report_closed_port() {
+    closing_rule=${1%% *} closed_rule=${1#* }
+    if [ "$closed_rule" = 'IN ACCEPT -p tcp -dport 80' ] && is_acme_port_of_other_nodes; then return 0; fi
+    failed {{ fault("firewall.closed", port=v("$closed_rule"), rule=v("$closing_rule")) }} help {{ m("firewall.closed_do") }}
+}
+
+# is_acme_port_of_other_nodes: returns whether only other nodes need port 80, which the group opens on all of them.
+is_acme_port_of_other_nodes() {
+    challenged_nodes=$(list_needed_ports '' | sed -n 's/:80$//p' | tr '\n' ' ')
+    [ -n "$challenged_nodes" ] && ! is_word "$node" "$challenged_nodes"
+}
+
 # compare_rule_order NEEDED-PORTS: prints the output of firewall/order.awk for the merged files.
 compare_rule_order() {
     {

@@ -69,6 +69,7 @@ report_enabled_firewall() {
     if [ "$call" != verify ]; then return 0; fi
     for_each_line note "$(print_management_access present | sed 's/^/also: /')"
     verify_open_traffic
+    verify_allowed_ports
     verify_guest_bridges
 }
 

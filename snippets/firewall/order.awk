@@ -2,7 +2,8 @@
 # on the present files, and then on the merged ones. Each run prints, for the file of each node:
 #   state blocks FILE NAME RULE    the rule with this name takes effect before that rule of the groups
 #   state closes FILE RULE         a rule blocks all that this one would accept on a needed port
-# The second run gets these lines as input, and prints what has changed:
+#   closed FILE NAME RULE          the named rule blocks all sources of that rule of the group pvegen-allow
+# The second run gets the lines "state" as input, and prints what has changed:
 #   blocks NAME RULES    the named rule now takes effect before these rules of the groups
 #   yields NAME RULES    it no longer does
 #   closes RULE          this rule would keep a needed port open
@@ -29,6 +30,7 @@ function judge_chain(file, direction,    i, part, is_judged) {
         if (!is_own_group(part[3]) || !is_accepting(Chain[i]) || is_judged[Value[Chain[i]]]++) continue
         judge_rule(file, i)
         judge_needed_ports(file, i)
+        if (part[3] == "group pvegen-allow") judge_allowed_port(file, i)
     }
 }
 
@@ -46,6 +48,19 @@ function judge_rule(file, number,    i, coverage, is_accepted, name, state, is_b
             if (!(state in WasState)) add_change("blocks " name, Value[Chain[number]])
         } else if (state in WasState && !(name in is_blocking)) {
             add_change("yields " name, Value[Chain[number]])
+        }
+    }
+}
+
+# An earlier rule keeps the port open even if it is limited to an interface or a destination.
+function judge_allowed_port(file, number,    i, has_source) {
+    for (i = 1; i < number; i++) {
+        if (is_accepting(Chain[i])) {
+            has_source = cover_address_text(Rule[Chain[i], "source"], Rule[Chain[number], "source"]) == ALL
+            if (has_source && cover_services(Chain[i], Chain[number]) == ALL) return
+        } else if (cover_rule(Chain, i, Chain, number) == ALL) {
+            print "closed", file, format_entry_name(Chain[i]), Value[Chain[number]]
+            return
         }
     }
 }

@@ -88,7 +88,7 @@ in_quorum() {
     own_view=$(read_members)
     case $own_view in *"${line_break}node $node "*) ;; *) own_view='' ;; esac
     if ! is_quorate_view "$own_view" "$cluster"; then
-        actual=$(members)
+        actual=$(describe_member_states)
         return 1
     fi
     actual=''
@@ -97,6 +97,17 @@ in_quorum() {
     else
         actual=$(difference /etc/pve/corosync.conf /etc/corosync/corosync.conf)
         return 1
+    fi
+}
+
+# describe_member_states: prints which members this node sees, for a failure.
+describe_member_states() {
+    online_members=$(list_member_nodes online | paste -s -d ' ' -)
+    offline_members=$(list_member_nodes offline | paste -s -d ' ' -)
+    if [ -z "$online_members$offline_members" ]; then
+        printf '%s\n' {{ m("cluster.no_members") }}
+    else
+        printf '%s\n' {{ m("cluster.member_states", online=v("${online_members:--}"), offline=v("${offline_members:--}")) }}
     fi
 }
 

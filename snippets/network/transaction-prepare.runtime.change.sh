@@ -24,6 +24,7 @@ prepare_network_change() {
     fi
     print_carried_state >"$switch/carried" || cannot_write "$switch"
     print_test_addresses "$1" >"$switch/must-answer" || cannot_write "$switch"
+    print_cluster_contacts >"$switch/cluster" || cannot_write "$switch"
     write_units "$2" || stop {{ m("switch.no_guard") }} {{ m("switch.unchanged_do") }}
     flush_all || cannot_write "$switch"
     touch "$switch/is-for-$activate" || cannot_write "$switch"

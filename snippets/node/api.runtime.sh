@@ -61,6 +61,18 @@ is_denied_by_pveproxy() {
 expect_pvedaemon() {
     if [ "$call" != verify ]; then return 0; fi
     expect {{ check("manager.daemon") }} 0 {{ m("manager.daemon_do") }} does_pvedaemon_answer
+    expect {{ check("manager.loads") }} 0 {{ m("manager.loads_do") }} does_api_load
+}
+
+# does_api_load: returns whether the API daemons could start again. pvesh loads the same modules (PVE::API2), but needs
+# a second. So pvedaemon's own start is the proof, as long as no module or library has changed since.
+does_api_load() {
+    api_changes=$(
+        for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
+            if [ -e "$api_path" ]; then find "$api_path" -cnewer /run/pvedaemon.pid -print -quit 2>&1; fi
+        done
+    )
+    [ -z "$api_changes" ] || try_query timeout 60 pvesh get /version </dev/null >/dev/null
 }
 
 # does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).

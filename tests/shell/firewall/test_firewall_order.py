@@ -140,3 +140,38 @@ def test_a_plan_shows_the_access_of_each_node_whose_own_rules_change_it(tmp_path
         "port 22 of pve2 is open to: 192.0.2.7",
         "port 8006 of pve2 is open to: 10.0.5.0/24",
     ]
+
+
+ALLOW = "GROUP pvegen-allow"
+ACME = "acme: domains=pve.example.org"
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize(
+    ("rules", "port", "other_files", "closing_rule"),
+    [
+        ("IN DROP", PORT, {}, "firewall/rule/IN_DROP"),
+        (BLOCK, PORT, {}, BLOCK_NAME),
+        ("IN ACCEPT -source 10.0.0.0/24 -p tcp -dport 22;IN REJECT", PORT, {}, "firewall/rule/IN_REJECT"),
+        ("IN ACCEPT -source 10.0.0.0/24;IN DROP", PORT, {}, ""),
+        ("IN ACCEPT -i vmbr0 -p tcp -dport 9100;IN DROP", PORT, {}, ""),
+        ("IN DROP -i vmbr1;IN DROP -p udp;|IN DROP;OUT DROP", PORT, {}, ""),
+        (BLOCK, HTTP, {}, ""),
+        ("IN Ping(ACCEPT)", PORT, {"nodes/pve1/host.fw": "[RULES];IN DROP"}, "firewall/node/pve1/IN_DROP"),
+        ("IN DROP", PORT, {"nodes/pve1/host.fw": "[OPTIONS];enable: 0"}, ""),
+        ("IN DROP", HTTP, {"nodes/pve1/config": ACME}, "firewall/rule/IN_DROP"),
+        ("IN DROP", HTTP, {"nodes/pve2/config": ACME}, ""),
+    ],
+)
+def test_verify_fails_if_a_rule_blocks_all_sources_of_an_allowed_port(
+    tmp_path: Path, rules: str, port: str, other_files: dict[str, str], closing_rule: str, awk: str
+) -> None:
+    files = {"firewall/cluster.fw": f"{ENABLED};[RULES];{rules};{ALLOW};[group pvegen-allow];{port}", **other_files}
+    wanted = f"{describe_format_3(port)};[RULES];{rules};@file node/pve1;{files.get('nodes/pve1/host.fw', '')}"
+    commands = """enabled=1 new_enable='' is_removing=''
+        print_sshd_settings() { :; }
+        failed() { echo "$3"; }
+        merge_firewall; verify_allowed_ports"""
+    failures = run_chapter(tmp_path, files, wanted, commands, awk)
+    assert failures == ([f"{closing_rule} takes effect before allow, and blocks: {port}"] if closing_rule else [])

@@ -256,6 +256,29 @@ def test_replication_fails_on_the_node_of_its_guest_after_three_failures(
     assert judge(tmp_path, f"node={node}; {REPLICATION}", options) == ["failed out of space"] * has_failed
 
 
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize(
+    ("storage_option", "disk_option", "has_failed"),
+    [
+        ("nodes pve1", "", True),
+        ("nodes pve1,pve22", "", True),
+        ("disable 1", "", True),
+        ("nodes pve1,pve2", "", False),
+        ("sparse 1", "", False),
+        ("nodes pve1", ",replicate=0", False),
+        ("nodes pve1\n\tshared 1", "", False),
+    ],
+)
+def test_replication_fails_if_its_target_lacks_a_storage_of_the_guest(
+    tmp_path: Path, storage_option: str, disk_option: str, has_failed: bool, awk: str
+) -> None:
+    disks = f"scsi0: tank:vm-101-disk-0{disk_option}\nscsi1: tank:vm-101-disk-1{disk_option}\n"
+    storages = f"zfspool: tank\n\t{storage_option}\n\nzfspool: other\n\tnodes pve1\n"
+    write_files(tmp_path, {"nodes/pve1/qemu-server/101.conf": disks, "storage.cfg": storages})
+    failures = judge(tmp_path, "check_replication_results replication.cfg/101-0", ["target pve2"], awk)
+    assert failures == ["failed : tank"] * has_failed
+
+
 @pytest.mark.parametrize(("state", "hours", "failures"), [("started", 49, 1), ("started", 47, 0), ("stopped", 49, 0)])
 def test_a_run_whose_log_has_not_grown_for_two_days_fails(
     tmp_path: Path, state: str, hours: int, failures: int

@@ -121,7 +121,7 @@ def test_a_network_that_passes_its_test_is_kept_and_recorded(node: Node) -> None
 
 
 # A directory in the place of a file makes the shell's own write fail.
-UNWRITABLE_FILES = ("old-text", "before", "filters", "behind", "state", "paths", "carried", "must-answer")
+UNWRITABLE_FILES = ("old-text", "before", "filters", "behind", "state", "paths", "carried", "must-answer", "cluster")
 WRITE_FAILURES = [
     *(f"mkdir -p {SWITCH}/{name}" for name in UNWRITABLE_FILES),
     f"mkdir -p {SWITCH}/directories; prints is_created_directory",
@@ -189,6 +189,71 @@ def test_a_network_that_does_not_pass_its_test_is_reverted(node: Node, failure: 
     assert node.read(f"{STORE}/paths") == "# paths\n"
     node.assert_original_files()
     node.assert_cleaned_up()
+
+
+COROSYNC_CONF = """\
+nodelist {
+  node {
+    name: pve1
+    ring0_addr: 10.9.0.1
+  }
+  node {
+    name: pve2
+    ring0_addr: 10.9.0.2
+    ring1_addr: second-link
+  }
+}
+quorum {
+  device {
+    net {
+      host: 10.7.0.9
+    }
+  }
+}
+totem {
+  cluster_name: small
+}
+"""
+# A member whose corosync gets a token whenever it is asked. `later` is true once the new network is up.
+MEMBER = f"""
+later() {{ grep -q vmbr0 {INTERFACES}; }}
+answers() {{ true; }}
+has_quorum() {{ true; }}
+is_up() {{ [ "$1" = pve1 ]; }}
+getent() {{ echo 10.8.0.2 STREAM; }}
+"""
+TOKEN_COUNTER = 'echo >>/run/tokens; echo "stats.srp.orf_token_rx (u64) = $(wc -l </run/tokens)"'
+
+
+def lose(address: str) -> str:
+    return f'answers() {{ [ "$1" != {address} ] || ! later; }}'
+
+
+@pytest.mark.parametrize(
+    ("setup", "lost"),
+    [
+        ("", ""),
+        *((lose(address), address) for address in ("10.9.0.1", "10.9.0.2", "10.8.0.2", "10.7.0.9")),
+        ('answers() { [ "$1" != 10.9.0.2 ]; }', ""),
+        ("has_quorum() { ! later; }", "quorum"),
+        ("failing has_quorum", ""),
+        ("prints read_token_count 7", "quorum"),
+        ("prints read_token_count", ""),
+        (f"activate=reboot; {lose('10.9.0.2')}", ""),
+        (f"activate=reboot; {lose('10.9.0.2')}; is_up() {{ true; }}", "10.9.0.2"),
+        ("activate=reboot; has_quorum() { ! later; }", "quorum"),
+    ],
+)
+def test_a_member_must_keep_its_quorum_and_corosync_addresses(node: Node, setup: str, lost: str) -> None:
+    node.write("/etc/pve/corosync.conf", COROSYNC_CONF)
+    node.mock("corosync-cmapctl", TOKEN_COUNTER)
+    result = node.run(f"{MEMBER}{setup}\n{PREPARE}; activate=now; bring_up new; passes_test")
+    missing = str(node.read(f"{SWITCH}/missing"))
+    assert (result.status, bool(missing)) == (int(bool(lost)), bool(lost)), result.output
+    if lost == "quorum":
+        assert has_script_message(missing, "switch.quorum")
+    elif lost:
+        assert has_script_message(missing, "switch.link", address=lost)
 
 
 def test_a_confirmed_network_is_kept_although_its_gateway_is_silent(node: Node) -> None:
