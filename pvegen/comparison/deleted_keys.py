@@ -72,6 +72,8 @@ def judge_deleted_key(old: Description, path: Path, new: View) -> DroppedObject 
     """Return what happens to the setting of a deleted key, or None if the key's default simply applies."""
     table_name = format_table_name(path[:-1])
     key = str(path[-1])
+    if path == ("firewall", "enable") and not old.firewall.enable:
+        return None  # a firewall that was never configured is then enabled
     if table_name == "backup" and key in _JOB_FATES:
         fate = _JOB_FATES[key]
     elif is_unset_if_deleted(table_name, key):

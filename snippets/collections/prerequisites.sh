@@ -38,6 +38,7 @@ want_after() {
         case $prerequisite in node/*) is_node_missing=yes ;; esac
     done
     shift
+    if [ -n "$is_node_missing" ] && is_applying; then note "unjoined: $1"; fi # for the receipt
     # An existing object is compared although a guest is gone. But it cannot be changed to name a node that has yet to
     # join (assert_valid_nodes_param in PVE::API2::HA::Rules).
     if [ -z "$after_missing" ]; then

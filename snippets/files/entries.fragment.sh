@@ -85,6 +85,9 @@ step_{{ function | sh }}() {
 {% if file.root_only is defined %}
     expect_root_only_file {{ file.root_only }} {{ file.path }}
 {% endif %}
+{% if file.has_cron_users %}
+    expect_cron_users {{ file.path }}
+{% endif %}
 {% if file.on_change == "boot-entries" and file.kind != "absent" %}
     expect_grub_in_use {{ file.path }}
 {% endif %}

@@ -6,6 +6,7 @@ step_watch() {
 {% endif %}
     want_watch {{ every | string }}
     expect_lasting_certificates
+    expect_mail_delivery
 {% if is_cluster %}
     expect_others_up
 {% endif %}

@@ -145,13 +145,13 @@ class Application:
     def _apply_further_rounds(
         self, approved: Mapping[str, SavedPlan], receipts: dict[str, Receipt]
     ) -> dict[str, Receipt]:
-        """Plan and apply again while new secrets or pending removals call for it. Return the last receipts."""
+        """Plan and apply again while joins, new secrets or pending removals call for it. Return the last receipts."""
         for _ in range(_MAX_ROUNDS - 1):
             missing_secrets = {node: receipt.missing_secrets for node, receipt in receipts.items()}
             has_new_secrets = self._ask_for_secrets(missing_secrets)
             has_removals = any(receipt.removals for receipt in receipts.values())
             can_remove = has_removals and not self._approval.withholds_removals
-            if not (has_new_secrets or can_remove):
+            if not (has_new_secrets or can_remove or _has_awaited_join(receipts)):
                 break
 
             planned = self._plan(is_first=False)
@@ -377,6 +377,12 @@ def _list_secrets_for_plans(planned: Session) -> dict[str, list[str]]:
         for node, receipt in planned.parse_receipts().items()
         if node not in planned.plans
     }
+
+
+def _has_awaited_join(receipts: Mapping[str, Receipt]) -> bool:
+    """Return whether a node has joined after another one had skipped an object for lack of a member."""
+    has_joined = any("join" in receipt.changed_steps for receipt in receipts.values())
+    return has_joined and any(receipt.waits_for_join for receipt in receipts.values())
 
 
 def _has_changes(plans: Mapping[str, SavedPlan]) -> bool:

@@ -68,6 +68,7 @@ class Receipt:
     - `manual`: actions left to the administrator, such as entering a password.
     - `removals`: the undescribed objects that only a plan can remove.
     - `blocked_removals`: those that no plan can remove, for example because they are in use. Since pvegen 0.10.0.
+    - `waits_for_join`: whether the run has skipped an object that names a node which had yet to join.
     - `remaining_access`: the accounts and keys that are not described, but still work.
     - `deleted_access`: the objects that an earlier script described, and that still give access.
     - `leftovers`: the other objects that only the previous script described, and that stay.
@@ -110,6 +111,7 @@ class Receipt:
     missing_secrets: list[str] = field(default_factory=list)
     changed_steps: set[str] = field(default_factory=set)
     needs_new_login: bool = False
+    waits_for_join: bool = False
     message_ids: dict[str, str] = field(default_factory=dict)
     names: dict[str, str] = field(default_factory=dict)
     reach: dict[str, bool] = field(default_factory=dict)
@@ -287,6 +289,8 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
             receipt.leftovers.append(value[:_MAX_VALUE_LENGTH])
         case ["blocked", *_] if words:
             receipt.blocked_removals.append(value[:_MAX_VALUE_LENGTH])
+        case ["unjoined", *_]:
+            receipt.waits_for_join = True
         case ["secret", *_] if words:
             receipt.missing_secrets.append(value[:_MAX_VALUE_LENGTH])
         case ["members", *_]:

@@ -147,7 +147,14 @@ def _plan_file(file: File, target: Target, identifier: str) -> dict[str, Any]:
         "validated_copy": copy,
         "run": list(file.run),
         "output": "hidden" if file.secret else "shown",
+        "has_cron_users": _has_cron_users(file),
     }
+
+
+def _has_cron_users(file: File) -> bool:
+    """Return whether an entry gives jobs to a cron table that has a field for their user."""
+    has_field = any("cron_user" in reader.needs for reader in find_readers(file.path))
+    return has_field and (is_meant_to_be_read(file) or bool(file.lines))
 
 
 def _plan_root_only_check(file: File) -> dict[str, str]:

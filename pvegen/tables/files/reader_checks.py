@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections import defaultdict
 from collections.abc import Iterator
 
@@ -15,10 +16,14 @@ from pvegen.tables.files.readers import Reader, find_readers, is_meant_to_be_rea
 
 _ABSOLUTE_PATH = re.compile(rb"/[\w@+./-]+")
 # A job in a cron table: a keyword such as "@daily" or five time fields, and then the rest.
-_CRON_JOB = re.compile(rb"[ \t]*(?:@\w+|[*\d]\S*(?:[ \t]+\S+){4})[ \t]+(?P<rest>\S.*)")
+_CRON_JOB = re.compile(rb"[ \t]*(?P<time>@\w+|[*\d]\S*(?:[ \t]+\S+){4})[ \t]+(?P<rest>\S.*)")
+# The keywords, and the numbers that each time field accepts (load_entry in cron's entry.c).
+_CRON_KEYWORDS = (b"@reboot", b"@yearly", b"@annually", b"@monthly", b"@weekly", b"@daily", b"@midnight", b"@hourly")
+_CRON_RANGES = (range(60), range(24), range(1, 32), range(1, 13), range(8))
+_CRON_NAMES = rb"(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|sun|mon|tue|wed|thu|fri|sat)"
 # A user's name, and the start of a command.
 _CRON_USER = re.compile(rb"[^\s/]+[ \t]+\S")
-# The format of date(1). Any other "%" may be meant to start the command's input.
+# The format of date(1). Any other unquoted "%" may be meant to start the command's input.
 _DATE_FORMAT = re.compile(rb"""\bdate\b[^%|;]{0,80}\+["']?%""")
 
 
@@ -103,9 +108,40 @@ def _check_text(context: CheckContext, here: Path, file: File, reader: Reader) -
     faulty_lines: dict[str, list[int]] = defaultdict(list)
     for number, line in enumerate(file.data.split(b"\n"), start=1):
         job = _CRON_JOB.match(line)
-        if job and "cron_user" in reader.needs and not _CRON_USER.match(job["rest"]):
+        if not job:
+            continue
+        if not _is_cron_time(job["time"]):
+            faulty_lines["cron_job_with_invalid_time"].append(number)
+        elif "cron_user" in reader.needs and not _CRON_USER.match(job["rest"]):
             faulty_lines["cron_job_without_user"].append(number)
-        if job and _DATE_FORMAT.search(job["rest"]):
+        if _DATE_FORMAT.search(job["rest"]) or _is_cut_by_percent(job["rest"]):
             faulty_lines["cron_job_with_percent"].append(number)
     for error_name, numbers in faulty_lines.items():
         context.report(error_name, place, underline="key", value=file.path, numbers=numbers)
+
+
+def _is_cron_time(time: bytes) -> bool:
+    """Return whether cron accepts a keyword or five time fields. A placeholder can stand for any value."""
+    if time.startswith(b"@"):
+        return time in _CRON_KEYWORDS
+    for field, allowed in zip(time.split(), _CRON_RANGES, strict=False):
+        if b"{" in field:
+            return True
+        without_steps = re.sub(rb"/\d+", b"", field)
+        if not re.fullmatch(rb"(?:[-*,~]|\d|" + _CRON_NAMES + rb")+", without_steps, re.IGNORECASE):
+            return False
+        if any(int(number) not in allowed for number in re.findall(rb"\d{1,9}", without_steps)):
+            return False
+    return True
+
+
+def _is_cut_by_percent(command: bytes) -> bool:
+    """Return whether the first unescaped "%" is within quotes, so that the shell would get an incomplete command."""
+    before, *after = re.split(rb"(?<!\\)%", command, maxsplit=1)
+    if not after:
+        return False
+    try:
+        shlex.split(before.decode(errors="replace"), comments=True)
+    except ValueError:
+        return True
+    return False

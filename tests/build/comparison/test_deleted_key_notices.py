@@ -7,7 +7,7 @@ from helpers import deleted_keys_support, pve_values
 from helpers.diff_support import compare_views
 from helpers.removal_descriptions import BEN, HEAD
 
-from pvegen.comparison.deleted_keys import list_deleted_keys
+from pvegen.comparison.deleted_keys import find_kept_key, list_deleted_keys
 from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.lookup import list_tables
@@ -16,6 +16,14 @@ from pvegen.pve.deleted_keys import is_unset_if_deleted, load_deleted_keys
 JOB = '[[backup]]\nid = "nightly"\ntime = "02:00"\nstorage = "local"\nkeep_last = 3\n'
 DATA = '[[storage]]\nid = "data"\ntype = "dir"\npath = "/srv/data"\n'
 CLASSES = {header.strip("[]"): table for header, table, _ in list_tables()}
+
+
+def test_a_firewall_that_is_no_longer_disabled_is_not_said_to_keep_its_value() -> None:
+    firewall = '[firewall]\nmanagement = ["10.0.0.0/24"]\n'
+    new = load_view(firewall)
+    assert list(list_deleted_keys(load_view(f"{firewall}enable = false\n"), new)) == []
+    assert find_kept_key(new, ("firewall", "enable")) is None
+    assert [one.fate for one in list_deleted_keys(load_view(f"{firewall}enable = true\n"), new)] == ["keeps-value"]
 
 
 def load_view(tables: str) -> View:

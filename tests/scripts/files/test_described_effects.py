@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -175,6 +176,15 @@ def test_entries_that_are_already_satisfied_are_taken_over(box: Sandbox, step: s
     install(box)
     assert run(box, "apply", step=step).expect(0).changes == 0
     assert box.run("cat /etc/found; systemctl is-active found").stdout == "xactive\n"
+
+
+def test_a_cron_job_whose_user_does_not_exist_fails_verify(box: Sandbox) -> None:
+    jobs = "MAILTO=root\n# 0 3 * * 0 old job\n0 3 * * 0 zpool scrub tank\n@daily nobody true\n@daily 0 true\n"
+    install(box, format_file("/etc/cron.d/site", content=jobs))
+    run(box, "apply").expect(0)
+    verified = run(box, "verify").expect(1)
+    assert list_faults(verified) == ["cron.users"]
+    assert re.findall(r"line (\d+)", verified.stdout) == ["3", "5"]
 
 
 def test_a_cron_table_that_has_kept_an_unsuitable_mode_fails_verify(box: Sandbox) -> None:

@@ -38,6 +38,17 @@ def verify_step(nodes: Nodes, step: str) -> support.Run:
     return nodes.call("pve1", "verify", "--only", step)
 
 
+def test_an_api_that_no_longer_loads_fails_verify(nodes: Nodes) -> None:
+    box = nodes["pve1"]
+    box.forget_calls()
+    verify_step(nodes, "manager").expect(0)
+    assert box.calls("pvesh") == []
+    damage = "mv /usr/bin/pvesh /root/pvesh; ln -s /bin/false /usr/bin/pvesh"
+    with inject_drift(box, damage, "mv /root/pvesh /usr/bin/pvesh"):
+        assert verify_step(nodes, "manager").expect(1).failure_ids == ["manager.loads"]
+    verify_step(nodes, "manager").expect(0)
+
+
 @pytest.mark.weekly
 def test_a_frozen_pvedaemon_fails_verify(nodes: Nodes) -> None:
     pid = nodes["pve1"].read("/run/standin/pids/pvedaemon.service").strip()

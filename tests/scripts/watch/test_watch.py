@@ -101,6 +101,17 @@ def test_a_mail_that_cannot_be_sent_is_reported_and_sent_later(alone: Sandbox) -
     assert check_and_fetch_subjects(alone) == ["pve1 (alone): as described again"]
 
 
+def test_stuck_mail_is_reported_once_while_the_queue_grows(alone: Sandbox) -> None:
+    entry = "echo '4F1A2100C3 912 Mon Feb 30 10:00:00 root@pve1.example.org'"
+    alone.put("/etc/postfix/main.cf", "relayhost = [mail.example.org]:587\n")
+    stick = f'mv /usr/bin/mailq /root; echo "#!/bin/sh\n{entry}" >/usr/bin/mailq; chmod +x /usr/bin/mailq'
+    with inject_drift(alone, stick, "mv /root/mailq /usr/bin; rm -r /etc/postfix/main.cf"):
+        assert check_and_fetch_subjects(alone) == ["pve1 (alone): not as described: watch"]
+        alone.run("sed -i s/10:00:00/11:00:00/ /usr/bin/mailq").check()
+        assert check_and_fetch_subjects(alone) == []
+    assert check_and_fetch_subjects(alone) == ["pve1 (alone): as described again"]
+
+
 def test_a_stopped_postfix_is_reported_until_it_runs_again(alone: Sandbox) -> None:
     """Postfix has queued the mail and delivers it once it runs, so sending it again would create a duplicate."""
     with inject_drift(alone, "systemctl stop cron", "systemctl start cron"):

@@ -70,6 +70,10 @@ def test_an_ignored_file_is_an_error_whose_advice_ends_it(
         ("/etc/cron.daily/a", "\ufeff" + SCRIPT, "PVE267"),
         ("/etc/cron.d/a", JOB + "*/5 * * * * /usr/local/bin/a --all\n", "PVE268"),
         ("/etc/crontab", "@reboot true\n", "PVE268"),
+        ("/etc/crontab", "0 24 * * * root true\n", "PVE380"),
+        ("/etc/crontab", "0 3 * * root zpool scrub tank\n", "PVE380"),
+        ("/etc/crontab", "@nightly root true\n", "PVE380"),
+        ("/etc/crontab", "@daily root curl 'http://a/b%20c'\n", "PVE269"),
         ("/etc/cron.d/a", "0 3 * * * root tar cf /a-$(date +%F).tar /b\n", "PVE269"),
         ("/etc/default/grub.d/a.cfg", "A=1\r\n", "PVE263"),
         ("/etc/modprobe.d/a.conf", "options a b=1\r\n", "PVE263"),
@@ -89,6 +93,7 @@ def test_all_faults_of_a_file_are_reported_together() -> None:
     [
         format_file("/etc/cron.d/a_B-2", content='MAILTO="a b c d e f"\n# 1 2 3 4 5 /a\n' + JOB, mode="0600"),
         format_file("/etc/cron.d/a", content="@daily root date +\\%F\n@daily root mail anna%Hello\n"),
+        format_file("/etc/cron.d/a", content="0-59/90 */2 1,31 Jan-DEC 7 root true # it's 100%\n"),
         format_file("/etc/cron.d/a.disabled", content=JOB),
         format_file("/etc/cron.d/a.b", absent=True),
         format_file("/etc/cron.daily/README", content="a"),

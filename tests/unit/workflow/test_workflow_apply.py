@@ -214,6 +214,25 @@ def test_the_last_line_counts_the_objects_in_use_and_advises_no_apply(site: Site
 
 
 @pytest.mark.parametrize(
+    ("first", "second", "actions"),
+    [
+        (["unjoined replication.cfg/100-0"], ["point ok - changed: joined"], "plan apply plan apply verify"),
+        (["unjoined replication.cfg/100-0"], [], "plan apply verify"),
+        ([], ["point ok - changed: joined"], "plan apply verify"),
+    ],
+)
+@pytest.mark.not_quick
+def test_an_object_that_has_waited_for_a_join_is_applied_in_the_same_command(
+    site: Site, first: list[str], second: list[str], actions: str
+) -> None:
+    site.set_plans(JOIN)
+    site.pve1.set_results("apply", ScriptResult(0, first), ScriptResult())
+    site.pve2.set_results("apply", ScriptResult(0, [*second, "step join ok"]), ScriptResult())
+    assert apply(site)[0] == COMPLETE
+    assert site.list_actions() == actions
+
+
+@pytest.mark.parametrize(
     ("plans", "answers", "actions"),
     [
         ([JOIN, ""], ["yes"], "plan check apply plan verify"),

@@ -700,6 +700,7 @@ step_watch() {
     # They also write a metrics file in /srv/metrics.
     want_watch 'Sun 03:00'
     expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
+    expect_mail_delivery # reports mail that Postfix has not delivered for four hours, which outlasts greylisting
     expect_others_up # makes a scheduled check detect the members that are offline
 }
 
