@@ -50,8 +50,3 @@ has_current_quorum() {
 has_received_token() {
     [ "$(read_token_count)" != "$1" ]
 }
-
-# read_token_count: prints how often corosync has received its token; nothing if it is stopped, or older than 3.0.
-read_token_count() {
-    try_query timeout 5 corosync-cmapctl -m stats | sed -n 's/^stats[.]srp[.]orf_token_rx .* = //p'
-}

@@ -110,3 +110,8 @@ get_votes() {
 parse_link_states() {
     sed -n 's/^stats[.]knet[.]node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = \([01]\)$/\1 \2 \3/p'
 }
+
+# read_token_count: prints how often corosync has received its token; nothing if it is stopped, or older than 3.0.
+read_token_count() {
+    try_query timeout 5 corosync-cmapctl -m stats | sed -n 's/^stats[.]srp[.]orf_token_rx .* = //p'
+}

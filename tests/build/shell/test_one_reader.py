@@ -57,7 +57,7 @@ SOURCES = {
         {
             FEEDS: """membership/joining.sh membership/joining.quorum.sh membership/quorum.sh watch/watch.check.sh
                 recovery/diagnosis.sh""",
-            HANDLES: "membership/membership.sh update/inspect/cluster.sh secrets/failed-queries.fragment.sh",
+            HANDLES: "update/inspect/cluster.sh secrets/failed-queries.fragment.sh",
             "sends it to the workstation": "engine/output/receipt.runtime.sh pvegen/remote/programs/members.sh",
         },
     ),

@@ -44,6 +44,7 @@ file = [
     { path = "/etc/motd", content = "Welcome to {{ node.name }}\n" },
     { path = "/etc/default/smartmontools", lines = { "smartd_opts=" = "--interval=1800" } },
     { path = "/etc/cron.d/a.b", mode = "0664", owner = "backup", source = "jobs" },
+    { path = "/etc/cron.d/late", content = "0 24 * * * root true\n" },
     { path = "/etc/vzdump.conf", content = "prune-backups: keep-last=1\n" },
     { path = "/etc/cron.daily/tidy", mode = "0755", content = "true\n" },
 ]
