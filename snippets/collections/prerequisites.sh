@@ -31,14 +31,18 @@ object_exists() {
 
 # want_after "PREREQUISITE..." OBJECT CREATE CHANGE WORD...: ensures that the object exists, once its prerequisites do.
 want_after() {
-    after_missing='' is_node_missing=''
+    after_missing='' is_node_missing='' is_other_missing=''
     for prerequisite in $1; do
         if [ "$phase" != want ] || prerequisite_exists "$prerequisite"; then continue; fi
         after_missing="$after_missing $prerequisite"
-        case $prerequisite in node/*) is_node_missing=yes ;; esac
+        case $prerequisite in
+            node/*) is_node_missing=yes ;;
+            *) is_other_missing=yes ;;
+        esac
     done
     shift
-    if [ -n "$is_node_missing" ] && is_applying; then note "unjoined: $1"; fi # for the receipt
+    # The receipt tells the workstation that this object waits only for a join.
+    if [ -n "$is_node_missing" ] && [ -z "$is_other_missing" ] && is_applying; then note "unjoined: $1"; fi
     # An existing object is compared although a guest is gone. But it cannot be changed to name a node that has yet to
     # join (assert_valid_nodes_param in PVE::API2::HA::Rules).
     if [ -z "$after_missing" ]; then
