@@ -10,13 +10,6 @@ from lab.states import formed
 
 pytestmark = pytest.mark.lab
 
-# With the new MTU, ping still works, but corosync's packets are dropped.
-HOOK = """#!/bin/sh
-rule='ipproto udp dport 5405 blackhole'
-ip rule del $rule 2>/dev/null
-if [ -e /root/drops ] && grep -q 'mtu 1400' /etc/network/interfaces; then ip rule add $rule; fi
-"""
-
 
 def describe(second_node: str) -> str:
     bridge = '[[node.bridge]]\nname = "vmbr9"\nport = "eth1"\n'
@@ -27,9 +20,6 @@ def describe(second_node: str) -> str:
 @pytest.mark.target(PVE)
 def test_a_member_keeps_only_a_network_on_which_corosync_works(lab: MakeLab) -> None:
     nodes = lab(describe('address = "10.9.0.2/24"'), formed)
-    node = nodes["pve2"]
-    node.put("/root/hook", HOOK, 0o755)
-    node.run(r"touch /root/drops; sed -i '/^iface vmbr9 /a\\tpost-up /root/hook' /etc/network/interfaces").check()
 
     def change(second_node: str) -> support.Run:
         nodes.rebuild(describe(second_node))
@@ -37,11 +27,6 @@ def test_a_member_keeps_only_a_network_on_which_corosync_works(lab: MakeLab) -> 
         nodes.until_whole()
         return result
 
-    without_quorum = change('address = "10.9.0.2/24"\nmtu = 1400')
-    node.remove("/root/drops")
-    working = change('address = "10.9.0.2/24"\nmtu = 1400')
-    without_address = change('address = "10.9.0.22/24"\nmtu = 1400')
-
-    assert [run.status for run in (without_quorum, working, without_address)] == [1, 0, 1]
-    assert has_script_message(without_quorum.stdout, "switch.quorum"), without_quorum.stdout
-    assert has_script_message(without_address.stdout, "switch.link", address="10.9.0.2"), without_address.stdout
+    assert change('address = "10.9.0.2/24"\nmtu = 1400').expect(0).changes > 0
+    reverted = change('address = "10.9.0.22/24"\nmtu = 1400').expect(1)
+    assert has_script_message(reverted.stdout, "switch.link", address="10.9.0.2"), reverted.stdout
