@@ -16,7 +16,7 @@ from . import (
     removal,
     sections,
 )  # fmt: skip
-from .settings import die
+from .settings import die, setting
 from .usercfg import Users
 
 USAGE = "pvesh <COMMAND> [ARGS] [OPTIONS]"
@@ -135,6 +135,7 @@ CALLS: dict[tuple[str, str], Callable[[str, list[str]], None]] = {
     ("set", "/cluster/options"): datacenter.set_options,
     ("create", "/cluster/backup"): datacenter.new_job,
     ("set", "/cluster/backup/"): datacenter.set_job,
+    ("get", "/version"): lambda _name, _words: print("version", setting("pve-version").partition("/")[0]),
     ("get", "/cluster/acme/meta"): acme.print_meta,
     ("create", "/cluster/acme/account"): acme.register_account,
     ("set", "/cluster/sdn"): objects.reload,
