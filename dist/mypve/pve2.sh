@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2e2a049b4ca6d964d816eb3930fdfd66d8b59746c49e58e11b044ffba6e1e306'
+digest='e19415b1ba37b59d692153d8b672efe93164e1c2afa36efd0d11ff2a3fead762'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3292,7 +3292,7 @@ answers_ping() {
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership ca7f9c4276dd1b1abe92b028e9ca6039811a0edad4fdad844cc12172b3c95749
+# CHAPTER membership 1e65dceae4559be09670e0759781ac7b19ffe12c4a0f03a2c2e166d8a9eca649
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -3378,7 +3378,7 @@ in_quorum() {
     own_view=$(read_members)
     case $own_view in *"${line_break}node $node "*) ;; *) own_view='' ;; esac
     if ! is_quorate_view "$own_view" "$cluster"; then
-        actual=$(members)
+        actual=$(describe_member_states)
         return 1
     fi
     actual=''
@@ -3387,6 +3387,17 @@ in_quorum() {
     else
         actual=$(difference /etc/pve/corosync.conf /etc/corosync/corosync.conf)
         return 1
+    fi
+}
+
+# describe_member_states: prints which members this node sees, for a failure.
+describe_member_states() {
+    online_members=$(list_member_nodes online | paste -s -d ' ' -)
+    offline_members=$(list_member_nodes offline | paste -s -d ' ' -)
+    if [ -z "$online_members$offline_members" ]; then
+        printf '%s\n' 'pve-cluster is stopped, or is not connected to corosync'
+    else
+        printf '%s\n' "online: ${online_members:--}; offline: ${offline_members:--}"
     fi
 }
 
@@ -5211,14 +5222,6 @@ select_value() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-is_up d580e283707c06bf9b7998089c21bb9dc379c5af7a0a577b140646d8914ab008
-
-# is_up NODE: returns whether this node sees that member online.
-is_up() {
-    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $4 == 1 { found = 1 } END { exit !found }'
-}
-
-# ---------------------------------------------------------------------------
 # CHAPTER shared-parse_votes 089639fedff5016823a4768a11e673b6876bf2c0a85e2cf891302de1969e3a01
 
 # parse_votes <STATUS: reads the output of "corosync-quorumtool -s" or "pvecm status". It prints "expected VOTES",
@@ -5900,7 +5903,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet f37ca61b9f010e3c34768e7009a66d592e0b3e632c346e97fc92dbb5849140d5
+# RUNTIME 0.16.0 etcnet 9ebb96e598a76d797b5efe9a8c03b1abb5ef66d3f22bda4df5df9260c747a46d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5908,7 +5911,7 @@ list_replication_targets() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e3e06f8fd38f87c3a794e7c1546e21ff8d9a36452a6cb722c001c59b371bc60f
+# HANDS ab95b3c60f72b59d8af56a93908030b68f0156f6e32d2a75972debac9f8ff9e1
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -7652,6 +7655,7 @@ prepare_network_change() {
     fi
     print_carried_state >"$switch/carried" || cannot_write "$switch"
     print_test_addresses "$1" >"$switch/must-answer" || cannot_write "$switch"
+    print_cluster_contacts >"$switch/cluster" || cannot_write "$switch"
     write_units "$2" || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
     flush_all || cannot_write "$switch"
     touch "$switch/is-for-$activate" || cannot_write "$switch"
@@ -7746,6 +7750,7 @@ END
 #   filters      the firewall rules before the change
 #   behind       routes of undescribed interfaces to a network that a described one is in too
 #   must-answer  the addresses that the new network must reach
+#   cluster      the quorum and the corosync addresses that a member must keep
 #   manual       exists if the administrator has to confirm the new network; "confirmed" exists once that is done
 #   missing      what the new network lacked at its last test
 #   not-back     what the old network lacked after it was restored
@@ -9282,6 +9287,7 @@ receipt_lines() {
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
         TapKind == "note" && TapText ~ /^blocked: / && ++blocked <= 100 { print "blocked", substr(TapText, 10, 200) }
+        TapKind == "note" && TapText ~ /^unjoined: / && !unjoined++ { print "unjoined", substr(TapText, 11, 200) }
         TapKind == "note" && TapText ~ /^request: / && ++secrets <= 100 { print "secret", substr(TapText, 10, 300) }
         TapKind == "note" && TapText ~ /^guard: (login|reverted)$/ { print "guard", substr(TapText, 8) }
         TapKind !~ /^(point|summary|bail)$/ { next }
@@ -19338,6 +19344,59 @@ plan_clear_interface() {
     done
 }
 
+# --- Network change: a member must keep its quorum, and its corosync links
+# $switch/cluster lists what the cluster had before the change: "quorum", and "link ADDRESS [NODE]" for each
+# corosync address that answered. With NODE, it is tested only while that member is online.
+
+# print_cluster_contacts: prints those lines for the present network. This node's own addresses count too, because
+# corosync is bound to them.
+print_cluster_contacts() {
+    if ! is_member; then return 0; fi
+    if has_quorum; then echo quorum; fi
+    printf '%s' "$corosync_links" | while read -r linked_node _ linked_host; do
+        print_answering_link "$linked_host" "$linked_node" </dev/null &
+    done | cat # waits for all of them
+    if [ "${corosync_qdevice:--}" != - ]; then print_answering_link "$corosync_qdevice" -; fi
+}
+
+# print_answering_link HOST NODE: prints a line "link" for each address of the host that answers. A QDevice is NODE "-".
+print_answering_link() {
+    link_owner=''
+    if [ "$activate" = reboot ]; then link_owner=$2; fi # it may be off at that boot
+    for linked_address in $(resolve_host "$1"); do
+        if answers "$linked_address"; then printf 'link %s %s\n' "$linked_address" "$link_owner"; fi
+    done
+}
+
+# print_lost_cluster_contact: prints the first corosync address that no longer answers, or else that quorum is lost.
+print_lost_cluster_contact() {
+    while read -r contact_kind contact_address contact_node; do
+        if [ "$contact_kind" != link ]; then continue; fi
+        if [ -n "$contact_node" ] && ! is_up "$contact_node"; then continue; fi
+        if ! answers "$contact_address"; then
+            printf '%s\n' "a response from the corosync address $contact_address"
+            return 0
+        fi
+    done <"$switch/cluster"
+    if grep -q -x -e quorum "$switch/cluster" && ! has_current_quorum; then printf '%s\n' 'the quorum that this node had before'; fi
+}
+
+# has_current_quorum: returns whether this node has quorum over the present network. A node that is cut off keeps its
+# quorum for the token and consensus timeouts, but gets no token until it has formed a ring of its own (totemsrp.c).
+has_current_quorum() {
+    token_count=$(read_token_count)
+    if [ -n "$token_count" ]; then
+        within 3 has_received_token "$token_count" || return 1
+        sleep 1 # pmxcfs learns the quorum of a new ring after its first tokens
+    fi
+    has_quorum
+}
+
+# has_received_token COUNT: returns whether corosync has received its token since read_token_count printed COUNT.
+has_received_token() {
+    [ "$(read_token_count)" != "$1" ]
+}
+
 # --- Network change: messages to the administrator
 # A new network has SECONDS to pass a test, and is otherwise reverted. A file in the directory $switch marks the stage:
 # is-for-now or is-for-reboot (not started), is-trying, and then is-kept or is-restored. "must-answer" lists the
@@ -20733,8 +20792,8 @@ print_test_seconds() {
     fi
 }
 
-# print_test_failures: prints the state that the new network lacks, or else the first address that does not answer.
-# Fails if the test itself does.
+# print_test_failures: prints the state that the new network lacks, or else the first address that does not answer, or
+# else what this member has lost of its cluster. Fails if the test itself does.
 print_test_failures() {
     # Kernel settings and links that are to be down are not tested: udev and others may change them at any time.
     missing_state=$(grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" |
@@ -20744,8 +20803,11 @@ print_test_failures() {
         return 0
     fi
     while read -r asked asked_on; do
-        if ! answers "$asked" "$asked_on"; then printf '%s\n' "a response from $asked" && break; fi
-    done <"$switch/must-answer"
+        if answers "$asked" "$asked_on"; then continue; fi
+        printf '%s\n' "a response from $asked"
+        return 0
+    done <"$switch/must-answer" || return 1
+    print_lost_cluster_contact
 }
 
 # print_misplaced_files old|new: prints the paths whose content differs from this set of staged files.
@@ -21192,6 +21254,19 @@ expect_pvedaemon() {
     if [ "$call" != verify ]; then return 0; fi
     expect --fault 'manager.daemon' 'pvedaemon does not respond, so logins and most API requests fail' \
         'pvedaemon responds' 0 'See: systemctl status pvedaemon; journalctl -b -u pvedaemon; pvesm status (a dead storage can block its workers). To restart it: systemctl restart pvedaemon' does_pvedaemon_answer
+    expect --fault 'manager.loads' 'the API does not load from disk, so pvedaemon and pveproxy would not start after a reboot' \
+        'the API loads from disk' 0 'Do not reboot yet. Find the damaged package with dpkg --verify or rpm -Va, and reinstall it. To test: pvesh get /version' does_api_load
+}
+
+# does_api_load: returns whether the API daemons could start again. pvesh loads the same modules (PVE::API2), but needs
+# a second. So pvedaemon's own start is the proof, as long as no module or library has changed since.
+does_api_load() {
+    api_changes=$(
+        for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
+            if [ -e "$api_path" ]; then find "$api_path" -cnewer /run/pvedaemon.pid -print -quit 2>&1; fi
+        done
+    )
+    [ -z "$api_changes" ] || try_query timeout 60 pvesh get /version </dev/null >/dev/null
 }
 
 # does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).
@@ -23682,6 +23757,15 @@ parse_authorized_keys() {
             $comment eq "" ? () : $comment), "\n"'
 }
 
+# resolve_host HOST: prints the addresses of a host name, or HOST itself if it is an address.
+resolve_host() {
+    case $1 in
+        *:*) echo "$1" ;;
+        *[!0-9.]*) getent ahosts "$1" | awk '!seen[$1]++ { print $1 }' ;;
+        *) echo "$1" ;;
+    esac
+}
+
 # normalize_apt_sources NAME [FILE]: prints the fields, entries and comments of a source file in a form for comparisons.
 # It is the same after the web interface has disabled and enabled an entry, which changes the spacing and the order of
 # fields, and adds "Enabled: true" (set_enabled, write_stanza and write_one_line in the crate proxmox-apt).
@@ -24188,9 +24272,19 @@ list_member_nodes() {
         $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
 }
 
+# is_up NODE: returns whether this node sees that member online.
+is_up() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $4 == 1 { found = 1 } END { exit !found }'
+}
+
 # get_member_address NODE: prints the address that the member has announced, or nothing.
 get_member_address() {
     read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
+}
+
+# read_token_count: prints how often corosync has received its token; nothing if it is stopped, or older than 3.0.
+read_token_count() {
+    try_query timeout 5 corosync-cmapctl -m stats | sed -n 's/^stats[.]srp[.]orf_token_rx .* = //p'
 }
 
 # list_transfer_networks: prints the networks that datacenter.cfg sets for migration and replication.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership ca7f9c4276dd1b1abe92b028e9ca6039811a0edad4fdad844cc12172b3c95749
+# CHAPTER membership 1e65dceae4559be09670e0759781ac7b19ffe12c4a0f03a2c2e166d8a9eca649
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -87,7 +87,7 @@ in_quorum() {
     own_view=$(read_members)
     case $own_view in *"${line_break}node $node "*) ;; *) own_view='' ;; esac
     if ! is_quorate_view "$own_view" "$cluster"; then
-        actual=$(members)
+        actual=$(describe_member_states)
         return 1
     fi
     actual=''
@@ -96,6 +96,17 @@ in_quorum() {
     else
         actual=$(difference /etc/pve/corosync.conf /etc/corosync/corosync.conf)
         return 1
+    fi
+}
+
+# describe_member_states: prints which members this node sees, for a failure.
+describe_member_states() {
+    online_members=$(list_member_nodes online | paste -s -d ' ' -)
+    offline_members=$(list_member_nodes offline | paste -s -d ' ' -)
+    if [ -z "$online_members$offline_members" ]; then
+        printf '%s\n' 'pve-cluster is stopped, or is not connected to corosync'
+    else
+        printf '%s\n' "online: ${online_members:--}; offline: ${offline_members:--}"
     fi
 }
 

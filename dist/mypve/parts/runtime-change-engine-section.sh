@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e3e06f8fd38f87c3a794e7c1546e21ff8d9a36452a6cb722c001c59b371bc60f
+# HANDS ab95b3c60f72b59d8af56a93908030b68f0156f6e32d2a75972debac9f8ff9e1
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

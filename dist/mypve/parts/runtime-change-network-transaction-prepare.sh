@@ -21,6 +21,7 @@ prepare_network_change() {
     fi
     print_carried_state >"$switch/carried" || cannot_write "$switch"
     print_test_addresses "$1" >"$switch/must-answer" || cannot_write "$switch"
+    print_cluster_contacts >"$switch/cluster" || cannot_write "$switch"
     write_units "$2" || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
     flush_all || cannot_write "$switch"
     touch "$switch/is-for-$activate" || cannot_write "$switch"

@@ -14,6 +14,7 @@
 #   filters      the firewall rules before the change
 #   behind       routes of undescribed interfaces to a network that a described one is in too
 #   must-answer  the addresses that the new network must reach
+#   cluster      the quorum and the corosync addresses that a member must keep
 #   manual       exists if the administrator has to confirm the new network; "confirmed" exists once that is done
 #   missing      what the new network lacked at its last test
 #   not-back     what the old network lacked after it was restored

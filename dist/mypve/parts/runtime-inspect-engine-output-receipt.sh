@@ -46,6 +46,7 @@ receipt_lines() {
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
         TapKind == "note" && TapText ~ /^blocked: / && ++blocked <= 100 { print "blocked", substr(TapText, 10, 200) }
+        TapKind == "note" && TapText ~ /^unjoined: / && !unjoined++ { print "unjoined", substr(TapText, 11, 200) }
         TapKind == "note" && TapText ~ /^request: / && ++secrets <= 100 { print "secret", substr(TapText, 10, 300) }
         TapKind == "note" && TapText ~ /^guard: (login|reverted)$/ { print "guard", substr(TapText, 8) }
         TapKind !~ /^(point|summary|bail)$/ { next }

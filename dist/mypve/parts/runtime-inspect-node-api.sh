@@ -62,6 +62,19 @@ expect_pvedaemon() {
     if [ "$call" != verify ]; then return 0; fi
     expect --fault 'manager.daemon' 'pvedaemon does not respond, so logins and most API requests fail' \
         'pvedaemon responds' 0 'See: systemctl status pvedaemon; journalctl -b -u pvedaemon; pvesm status (a dead storage can block its workers). To restart it: systemctl restart pvedaemon' does_pvedaemon_answer
+    expect --fault 'manager.loads' 'the API does not load from disk, so pvedaemon and pveproxy would not start after a reboot' \
+        'the API loads from disk' 0 'Do not reboot yet. Find the damaged package with dpkg --verify or rpm -Va, and reinstall it. To test: pvesh get /version' does_api_load
+}
+
+# does_api_load: returns whether the API daemons could start again. pvesh loads the same modules (PVE::API2), but needs
+# a second. So pvedaemon's own start is the proof, as long as no module or library has changed since.
+does_api_load() {
+    api_changes=$(
+        for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
+            if [ -e "$api_path" ]; then find "$api_path" -cnewer /run/pvedaemon.pid -print -quit 2>&1; fi
+        done
+    )
+    [ -z "$api_changes" ] || try_query timeout 60 pvesh get /version </dev/null >/dev/null
 }
 
 # does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).

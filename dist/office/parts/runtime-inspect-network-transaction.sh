@@ -232,8 +232,8 @@ print_test_seconds() {
     fi
 }
 
-# print_test_failures: prints the state that the new network lacks, or else the first address that does not answer.
-# Fails if the test itself does.
+# print_test_failures: prints the state that the new network lacks, or else the first address that does not answer, or
+# else what this member has lost of its cluster. Fails if the test itself does.
 print_test_failures() {
     # Kernel settings and links that are to be down are not tested: udev and others may change them at any time.
     missing_state=$(grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" |
@@ -243,8 +243,11 @@ print_test_failures() {
         return 0
     fi
     while read -r asked asked_on; do
-        if ! answers "$asked" "$asked_on"; then printf '%s\n' "a response from $asked" && break; fi
-    done <"$switch/must-answer"
+        if answers "$asked" "$asked_on"; then continue; fi
+        printf '%s\n' "a response from $asked"
+        return 0
+    done <"$switch/must-answer" || return 1
+    print_lost_cluster_contact
 }
 
 # print_misplaced_files old|new: prints the paths whose content differs from this set of staged files.

@@ -66,8 +66,18 @@ list_member_nodes() {
         $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
 }
 
+# is_up NODE: returns whether this node sees that member online.
+is_up() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $4 == 1 { found = 1 } END { exit !found }'
+}
+
 # get_member_address NODE: prints the address that the member has announced, or nothing.
 get_member_address() {
     read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
+}
+
+# read_token_count: prints how often corosync has received its token; nothing if it is stopped, or older than 3.0.
+read_token_count() {
+    try_query timeout 5 corosync-cmapctl -m stats | sed -n 's/^stats[.]srp[.]orf_token_rx .* = //p'
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ac20d49c84e7d9c20ecebf4c74b805e107af5973ab4445cb239ed557e8a5b8f1'
+digest='e34a2c5af61c016a83207ca3eb5f6e637f78f9427dbb74e5ddb8e83c695ce325'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

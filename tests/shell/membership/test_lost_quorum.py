@@ -18,7 +18,9 @@ def describe_lost_quorum(folder: Path, members: dict[str, object]) -> str:
 
 def test_lost_quorum_names_the_online_and_offline_members(tmp_path: Path) -> None:
     nodes = {f"pve{number}": {"id": number, "online": int(number == 1)} for number in (1, 2, 3)}
-    found = describe_lost_quorum(tmp_path, {"version": 4, "cluster": {"name": "small", "quorate": 0}, "nodelist": nodes})
+    found = describe_lost_quorum(
+        tmp_path, {"version": 4, "cluster": {"name": "small", "quorate": 0}, "nodelist": nodes}
+    )
     assert has_script_message(found, "cluster.member_states", online="pve1", offline="pve2 pve3")
 
 

@@ -47,7 +47,9 @@ def print_queue(entries: str) -> str:
     ],
     ids=["empty", "greylisted", "old", "other-sender", "held", "bounce"],
 )
-def test_mail_that_has_waited_for_hours_fails_verify(tmp_path: Path, entries: list[tuple[Any, ...]], is_stuck: bool) -> None:
+def test_mail_that_has_waited_for_hours_fails_verify(
+    tmp_path: Path, entries: list[tuple[Any, ...]], is_stuck: bool
+) -> None:
     output = verify(tmp_path, print_queue("".join(format_entry(*entry) for entry in entries)))
     assert ("id: watch.mail_stuck" in output, REASON in output) == (is_stuck, is_stuck), output
 
