@@ -49,6 +49,7 @@ snapshot:
 bench:
 	$(dir $(PYTEST))python tests/bench/last_release.py
 	$(dir $(PYTEST))python tests/bench/run.py
+	$(dir $(PYTEST))python tests/bench/fleet.py
 properties:
 	PVEGEN_PROPERTIES=long $(PYTEST) -q -n auto tests/shell/compose/test_properties.py
 

@@ -112,9 +112,6 @@ fi
 base=$(git merge-base "$target" HEAD)
 base=$(git rev-parse --short "$base")
 describe_hidden_files >>"$work/effects"
-for description; do
-    run_with_folders diff --since "$base" --format markdown "$description" >>"$work/effects"
-    echo >>"$work/effects"
-done
+run_with_folders diff --since "$base" --format markdown "$@" >>"$work/effects"
 run_with_folders build --check --no-others "$@"
 reject_other_builds

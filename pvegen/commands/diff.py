@@ -18,7 +18,6 @@ import click
 from pvegen.bundle import file
 from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
-from pvegen.comparison.added_code import compare_shared_code
 from pvegen.comparison.baseline import (
     Baseline,
     find_committed_build,
@@ -28,7 +27,8 @@ from pvegen.comparison.baseline import (
 from pvegen.comparison.change_report import format_diff_markdown, format_diff_text
 from pvegen.comparison.compare import Comparison, compare_clusters
 from pvegen.comparison.deleted_keys import list_deleted_keys
-from pvegen.comparison.json_report import format_diff_json
+from pvegen.comparison.fleet_report import format_fleet_markdown, format_fleet_text
+from pvegen.comparison.json_report import format_diff_json, format_fleet_json
 from pvegen.comparison.leftovers import list_dropped_entries
 from pvegen.comparison.new_cluster import assess_new_cluster
 from pvegen.comparison.new_nodes import describe_new_nodes
@@ -56,7 +56,7 @@ from pvegen.targets import Targets
 
 
 @click.command("diff")
-@click.argument("described", type=options.FILE, default="cluster.toml", metavar="[FILE]")
+@click.argument("files", nargs=-1, type=options.FILE, metavar="[FILE]...")
 @click.option("--dist", type=options.FOLDER, metavar="DIR", help="The output folder of `pvegen build`. Default: dist.")
 @click.option("--against", type=options.FILE, metavar="FILE", help="Compare with another description.")
 @click.option("--since", metavar="REV", help="Compare with FILE and the build at this git revision.")
@@ -73,17 +73,71 @@ from pvegen.targets import Targets
 @options.snippets
 @options.targets
 @options.make_format_option("text", "markdown", "json")
-def command(**given: Any) -> int:
+def command(files: tuple[str, ...], **given: Any) -> int:
     """Show the effects and risks of a description change.
 
     FILE is compared with the description that dist/ was built from, unless you give --against or --since.
     Changes to the shared runtime, such as those from a newer pvegen, are reported too.
+    With several files, an effect that clusters share is shown once.
     """
     if given["against"] is not None and (given["dist"] is not None or given["since"] is not None):
         raise click.UsageError("--against cannot be combined with --dist or --since: give one of them.")
     if given["replaced"] and given["runbook"] is None:
         raise click.UsageError("--replaced requires --runbook.")
-    return print_diff(**given)
+    files = tuple(dict.fromkeys(files)) or (DEFAULT,)
+    if len(files) == 1:
+        return print_diff(files[0], **given)
+    for option in ("against", "runbook", "replaced"):
+        if given.pop(option):
+            raise click.UsageError(f"--{option} takes one description.")
+    return print_fleet_diff(files, **given)
+
+
+def print_fleet_diff(
+    files: Sequence[str],
+    *,
+    dist: str | None,
+    since: str | None,
+    exit_code: bool,
+    snippets: Path | None,
+    targets: str | None,
+    form: str,
+) -> int:
+    """Prints the changes of several descriptions as one report. Returns 4 if there are any and `exit_code` is set."""
+    all_targets, renderer = Targets(targets), Renderer(snippets)
+    reports: dict[str, DiffReport] = {}
+    for described in files:
+        new_file = load_description(described, all_targets)
+        now = get_valid_description_or_exit(new_file)
+        name = now.description.cluster.name
+        if name in reports:
+            facts = {"first": reports[name].after, "second": described, "cluster": name}
+            raise catalogue.make_user_error("review", "fleet_same_name", **facts)
+
+        output = Path(dist or "dist")
+        if since is not None:
+            before = _load_revision_baseline(described, now, since, dist, all_targets, snippets)
+        elif (output / name / MANIFEST).is_file():
+            before = _load_dist_baseline(output / name, now, all_targets, snippets)
+        elif not any(output.glob(f"*/{MANIFEST}")):
+            raise catalogue.make_user_error("review", "not_built", dist=output)
+        else:
+            before = Baseline((output / name).as_posix(), view=None, kind="revision")
+        before = mask_baseline(before, now)
+
+        report = _compare_descriptions(before, described, new_file, all_targets, renderer)
+        if before.view and list_manual_change_operations(before.view, now, ()):
+            runbook = _format_runbook_command(described, dist=dist, since=since, snippets=snippets, targets=targets)
+            report = report._replace(runbook=runbook)
+        reports[name] = report
+
+    if form == "json":
+        print(format_fleet_json(reports), end="")
+    elif form == "markdown":
+        print(format_fleet_markdown(reports), end="")
+    else:
+        print(wrap_for_terminal(format_fleet_text(reports, colour=supports_colour(sys.stdout))), end="")
+    return errors.EXIT_CHANGES if exit_code and any(report.has_changes for report in reports.values()) else 0
 
 
 def print_diff(
@@ -125,7 +179,7 @@ def print_diff(
             described, dist=dist, against=against, since=since, snippets=snippets, targets=targets
         )
 
-    report = _compare_descriptions(before, described, new_file, all_targets, snippets)
+    report = _compare_descriptions(before, described, new_file, all_targets, Renderer(snippets))
     report = report._replace(runbook=runbook_command, replaced=replaced)
     if replaced:
         # The other nodes create what the new machine has lost in /etc/pve, and must accept its keys.
@@ -147,14 +201,12 @@ def print_diff(
 
 
 def _compare_descriptions(
-    before: Baseline, described: str, new_file: LoadResult, all_targets: Targets, snippets: Path | None
+    before: Baseline, described: str, new_file: LoadResult, all_targets: Targets, renderer: Renderer
 ) -> DiffReport:
     """Returns the report without its runbook. `new_file` is the valid description at the path `described`."""
     old, now = before.view, get_valid_description_or_exit(new_file)
-    compared = _compare_with_baseline(before, now, all_targets, snippets)
+    compared = _compare_with_baseline(before, now, all_targets, renderer)
     report = DiffReport(before, catalogue.escape_unprintable(new_file.source.name), compared)
-    if old and compared.changes:
-        report = report._replace(shared_code=compare_shared_code(old, now, all_targets, Renderer(snippets)))
     if not report.is_built:
         report = report._replace(warnings=find_new_warnings(old, before.warnings, now, new_file.diagnostics))
     return report._replace(
@@ -162,6 +214,7 @@ def _compare_descriptions(
         reverted=find_reverted_scripts(described, now, None if report.is_built else compared.run, all_targets),
         dropped=[*list_dropped_entries(old, now, all_targets), *list_deleted_keys(old, now)] if old else [],
         new_nodes=describe_new_nodes(now, compared.added),
+        nodes=[node.name for node in now.nodes],
     )
 
 
@@ -217,12 +270,12 @@ def _write_runbook(
     print(catalogue.format_message("review", "runbook", dir=folder, files=", ".join(files)), file=sys.stderr)
 
 
-def _compare_with_baseline(before: Baseline, now: View, all_targets: Targets, snippets: Path | None) -> Comparison:
+def _compare_with_baseline(before: Baseline, now: View, all_targets: Targets, renderer: Renderer) -> Comparison:
     """Compares the new cluster description with the earlier one. If there is none, everything counts as added."""
     if before.view is None:
-        return assess_new_cluster(now, all_targets.load(now.description.cluster.target), Renderer(snippets))
+        return assess_new_cluster(now, all_targets.load(now.description.cluster.target), renderer)
     old_target, new_target = (all_targets.load(view.description.cluster.target) for view in (before.view, now))
-    return compare_clusters(before.view, old_target, now, new_target, Renderer(snippets), before.plans)
+    return compare_clusters(before.view, old_target, now, new_target, renderer, before.plans)
 
 
 def _load_revision_baseline(
@@ -245,8 +298,9 @@ def _load_revision_baseline(
         warnings = list_recorded_warnings(view, all_targets)
     else:
         name, view, warnings = loaded.source.name, get_valid_description_or_exit(loaded), loaded.diagnostics
-    code = build.compare_scripts(view, all_targets, snippets) if build else None
-    return Baseline(name, view, "revision", code, warnings=warnings)
+    plans = plan_node_scripts(view, all_targets.load(view.description.cluster.target))
+    code = build.compare_scripts(view, plans, all_targets, snippets) if build else None
+    return Baseline(name, view, "revision", code, tuple(plans), warnings)
 
 
 def _load_dist_baseline(output: Path, now: View, all_targets: Targets, snippets: Path | None) -> Baseline:

@@ -13,13 +13,13 @@ def read_report_files(path: Path, kind: FileKind, form: str = "text") -> list[tu
 
     `form` is the command's output format. Raises UserError if the report is damaged, or has no such file.
     """
-    report = open_report(path, form)
-    return report.list_files(kind) if report else []
-
-
-def open_report(path: Path, form: str) -> ClusterReport | None:
-    """Prints a report's date, and returns the report, or None for any other file."""
     report = load_report(path)
-    if report:
-        print(report.format_heading(), end="\n\n", file=sys.stderr if form == "json" else sys.stdout)
-    return report
+    if report is None:
+        return []
+    print_report_heading(report, form)
+    return report.list_files(kind)
+
+
+def print_report_heading(report: ClusterReport, form: str) -> None:
+    """Prints where and when a report was written."""
+    print(report.format_heading(), end="\n\n", file=sys.stderr if form == "json" else sys.stdout)

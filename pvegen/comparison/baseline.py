@@ -93,11 +93,13 @@ class CommittedBuild(NamedTuple):
     files: Mapping[str, bytes]
     view: View | None
 
-    def compare_scripts(self, described: View, targets: Targets, snippets: Path | None) -> CodeChanges:
-        """Compares its scripts with what this pvegen builds. `described` is the description at that revision."""
+    def compare_scripts(
+        self, described: View, plans: Sequence[Script], targets: Targets, snippets: Path | None
+    ) -> CodeChanges:
+        """Compares its scripts with what this pvegen builds. `plans` are those of the description at that revision."""
         # The committed build may be older than the committed description.
-        source = self.view or described
-        plans = plan_node_scripts(source, targets.load(source.description.cluster.target))
+        if self.view and hash_description(self.view) != hash_description(described):
+            plans = plan_node_scripts(self.view, targets.load(self.view.description.cluster.target))
         return _compare_scripts_with_fresh_build(self.manifest, self.files, plans, snippets)
 
 

@@ -7,12 +7,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
+from typing import Any, NamedTuple
 
+from pvegen.comparison.changelog import ReleaseActions
 from pvegen.comparison.code_report import format_code_changes, list_upgrade_actions
-from pvegen.comparison.compare import Change, Comparison, Effect
+from pvegen.comparison.compare import Change, Effect
 from pvegen.comparison.dropped_report import format_dropped_objects_as_markdown, format_dropped_objects_as_text
+from pvegen.comparison.list_changes import ListChange, abbreviate_items, find_list_change
 from pvegen.comparison.new_nodes import NewNode
 from pvegen.comparison.report import DiffReport
+from pvegen.comparison.surviving_keys import SurvivingKey
 from pvegen.document.toml import to_plain_value
 from pvegen.error_report import Finding
 from pvegen.messages import catalogue
@@ -20,6 +24,7 @@ from pvegen.messages.markdown import escape_outside_code, format_code_block, for
 from pvegen.script.risks import Risk, get_colour, get_rank
 from pvegen.shell.steps import get_step_metadata
 from pvegen.tables.diff_rules import PermissionChange
+from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets.facts import format_os_property_value
 
 _COLOUR_CODES = {"grey": "2", "green": "32", "yellow": "33", "bold yellow": "1;33", "red": "1;31"}
@@ -31,13 +36,43 @@ _Quote = Callable[[str], str]
 _format = partial(catalogue.format_message, "review")
 
 
+class Effects(NamedTuple):
+    """All that a report shows below its first lines. `footer` has its closing lines, and `actions` an upgrade's."""
+
+    warnings: list[Finding]
+    changes: list[Change]
+    permissions: list[PermissionChange]
+    dropped: list[DroppedObject]
+    surviving_keys: list[SurvivingKey]
+    footer: list[str]
+    actions: list[ReleaseActions]
+
+
+def collect_effects(report: DiffReport) -> Effects:
+    """Returns the contents of a report."""
+    compared = report.compared
+    return Effects(
+        warnings=list(report.warnings),
+        changes=compared.changes,
+        permissions=list(compared.permissions),
+        dropped=list(report.dropped),
+        surviving_keys=list(compared.surviving_keys),
+        footer=_format_footer(report),
+        actions=list(list_upgrade_actions(report.before.code)),
+    )
+
+
 def format_diff_text(report: DiffReport, *, colour: bool) -> str:
     """Formats a comparison for a terminal."""
-    compared = report.compared
-    lines = _format_header(report)
-    if report.warnings:
-        lines += ["", _format("new_warnings"), *_indent(map(_format_warning, report.warnings))]
-    for risk, places in _group_changes_by_risk(compared.changes, str).items():
+    return "\n".join([*_format_header(report), *format_effects_text(collect_effects(report), colour=colour)]) + "\n"
+
+
+def format_effects_text(effects: Effects, *, colour: bool) -> list[str]:
+    """Returns the lines that follow a heading on a terminal."""
+    lines = []
+    if effects.warnings:
+        lines += ["", _format("new_warnings"), *_indent(map(format_warning, effects.warnings))]
+    for risk, places in _group_changes_by_risk(effects.changes, str).items():
         heading = _format_risk_heading(risk)
         if colour:
             heading = f"\x1b[{_COLOUR_CODES[get_colour(risk)]}m{heading}\x1b[0m"
@@ -46,21 +81,21 @@ def format_diff_text(report: DiffReport, *, colour: bool) -> str:
             group = [place, *_indent(titles)] if place else titles
             lines += _indent(group)
 
-    for heading, hunks in _list_text_changes(compared.changes, str):
+    for heading, hunks in _list_text_changes(effects.changes, str):
         lines += ["", heading, *_indent(hunks)]
-    if compared.permissions:
-        lines += ["", _format("permissions"), *_indent(_format_permissions(compared, str))]
-    if report.dropped:
-        lines += ["", format_dropped_objects_as_text(report.dropped)]
-    if compared.surviving_keys:
-        lines += ["", _format("surviving_keys"), *_indent(_format_surviving_keys(compared, str))]
+    if effects.permissions:
+        lines += ["", _format("permissions"), *_indent(_format_permissions(effects, str))]
+    if effects.dropped:
+        lines += ["", format_dropped_objects_as_text(effects.dropped)]
+    if effects.surviving_keys:
+        lines += ["", _format("surviving_keys"), *_indent(_format_surviving_keys(effects, str))]
 
-    if compared.changes or report.new or report.warnings:
+    if lines and effects.footer:
         lines.append("")
-    lines += _format_footer(report)
-    for release in list_upgrade_actions(report.before.code):
+    lines += effects.footer
+    for release in effects.actions:
         lines += ["", _format("actions", version=release.version), *_indent(release.lines)]
-    return "\n".join(lines) + "\n"
+    return lines
 
 
 def _indent(lines: Iterable[str]) -> list[str]:
@@ -69,27 +104,32 @@ def _indent(lines: Iterable[str]) -> list[str]:
 
 def format_diff_markdown(report: DiffReport) -> str:
     """Formats a comparison as Markdown, for a pull request comment."""
-    compared = report.compared
-    blocks = [escape_outside_code(line) for line in _format_header(report)]
-    if report.warnings:
-        blocks += [f"**{_format('new_warnings')}**", _format_warnings_as_markdown(report.warnings)]
-    for risk, places in _group_changes_by_risk(compared.changes, format_literal).items():
+    header = [escape_outside_code(line) for line in _format_header(report)]
+    return "\n\n".join([*header, *format_effects_markdown(collect_effects(report))]) + "\n"
+
+
+def format_effects_markdown(effects: Effects) -> list[str]:
+    """Returns the Markdown blocks that follow a heading."""
+    blocks = []
+    if effects.warnings:
+        blocks += [f"**{_format('new_warnings')}**", _format_warnings_as_markdown(effects.warnings)]
+    for risk, places in _group_changes_by_risk(effects.changes, format_literal).items():
         lines = []
         for place, titles in places.items():
             items = [f"- {title}" for title in titles]
             lines += [f"- {escape_outside_code(place)}", *_indent(items)] if place else items
         blocks += [f"**{escape_outside_code(_format_risk_heading(risk))}**", "\n".join(lines)]
 
-    for heading, hunks in _list_text_changes(compared.changes, format_literal):
+    for heading, hunks in _list_text_changes(effects.changes, format_literal):
         blocks += [f"**{heading}**", format_code_block(hunks, "diff")]
-    blocks += _format_markdown_list(_format("permissions"), _format_permissions(compared, format_literal))
-    if report.dropped:
-        blocks.append(format_dropped_objects_as_markdown(report.dropped))
-    blocks += _format_markdown_list(_format("surviving_keys"), _format_surviving_keys(compared, format_literal))
-    blocks += map(escape_outside_code, _format_footer(report))
-    for release in list_upgrade_actions(report.before.code):
+    blocks += _format_markdown_list(_format("permissions"), _format_permissions(effects, format_literal))
+    if effects.dropped:
+        blocks.append(format_dropped_objects_as_markdown(effects.dropped))
+    blocks += _format_markdown_list(_format("surviving_keys"), _format_surviving_keys(effects, format_literal))
+    blocks += map(escape_outside_code, effects.footer)
+    for release in effects.actions:
         blocks += [f"**{_format('actions', version=release.version)}**", "\n".join(release.lines)]
-    return "\n\n".join(blocks) + "\n"
+    return blocks
 
 
 def _format_markdown_list(heading: str, items: Sequence[str]) -> list[str]:
@@ -97,7 +137,8 @@ def _format_markdown_list(heading: str, items: Sequence[str]) -> list[str]:
     return [f"**{heading}**", "\n".join(f"- {item}" for item in items)] if items else []
 
 
-def _format_warning(warning: Finding) -> str:
+def format_warning(warning: Finding) -> str:
+    """Returns a warning of the description on one line."""
     file = warning.diagnostic.source.name
     place = f"{file}:{warning.place.line}" if warning.place else file
     what, do = (" ".join(text.split()) for text in (warning.what, warning.do))
@@ -106,7 +147,7 @@ def _format_warning(warning: Finding) -> str:
 
 def _format_warnings_as_markdown(warnings: Sequence[Finding]) -> str:
     """Returns the warnings as inline code, because their messages quote the description. A block would not wrap."""
-    return "\n".join(f"- {format_literal(_format_warning(warning))}" for warning in warnings)
+    return "\n".join(f"- {format_literal(format_warning(warning))}" for warning in warnings)
 
 
 def _list_text_changes(changes: Sequence[Change], quote: _Quote) -> list[tuple[str, list[str]]]:
@@ -157,10 +198,10 @@ def _format_footer(report: DiffReport) -> list[str]:
     code = report.before.code
     if code is None and report.before.kind == "revision" and not report.new:
         lines.append(_format("code_not_compared"))
-    if report.shared_code.added:
-        lines.append(_format("chapters_added", count=len(report.shared_code.added)))
+    if compared.shared_code.added:
+        lines.append(_format("chapters_added", count=len(compared.shared_code.added)))
     elif compared.changes and code and code.parts.old == code.parts.new and not code.parts.chapters:
-        lines.append(_format("chapters_removed" if report.shared_code.has_removed else "runtime_same"))
+        lines.append(_format("chapters_removed" if compared.shared_code.has_removed else "runtime_same"))
 
     if compared.run:
         lines.append(_format("run", scripts=", ".join(f"{node}.sh" for node in compared.run)))
@@ -189,7 +230,7 @@ def _group_changes_by_risk(changes: Sequence[Change], quote: _Quote) -> dict[Ris
         notable_risks = {effect.risk for effect in change.effects} - {Risk.HARMLESS}
         for risk in notable_risks or {change.risk}:
             place = _format_place([effect for effect in change.effects if effect.risk == risk])
-            groups.setdefault(risk, {}).setdefault(place, []).append(_format_change_title(change, quote))
+            groups.setdefault(risk, {}).setdefault(place, []).append(format_change_title(change, quote))
     return {risk: groups[risk] for risk in sorted(groups, key=get_rank, reverse=True)}
 
 
@@ -197,14 +238,31 @@ def _format_risk_heading(risk: Risk) -> str:
     return _format("no_effect") if risk == Risk.NONE else _format("heading", risk=_format(f"risk_{risk}"))
 
 
-def _format_change_title(change: Change, quote: _Quote) -> str:
-    old, new = (
-        _format("unset") if value is None else quote(format_os_property_value(to_plain_value(value)))
-        for value in (change.old, change.new)
-    )
-    title = _format(f"change_{change.kind}", key=quote(change.name or change.key), old=old, new=new)
+def format_change_title(change: Change, quote: _Quote) -> str:
+    """Returns the line that names a change, with its values."""
+    name = quote(change.name or change.key)
+    old, new = to_plain_value(change.old), to_plain_value(change.new)
+    if change.kind == "changed" and (list_change := find_list_change(change.key, old, new)):
+        return _format_list_change(name, list_change, quote)
+
+    def format_value(value: Any) -> str:
+        if value is None:
+            return _format("unset")
+        shown = abbreviate_items(change.key, value) if isinstance(value, list) else value
+        return quote(format_os_property_value(shown))
+
+    title = _format(f"change_{change.kind}", key=name, old=format_value(old), new=format_value(new))
     values = [quote(f"{key} = {format_os_property_value(value)}") for key, value in change.values.items()]
     return _format("with_values", title=title, values=", ".join(values)) if values else title
+
+
+def _format_list_change(name: str, change: ListChange, quote: _Quote) -> str:
+    parts = [
+        _format(f"list_{part}", items=quote(", ".join(map(format_os_property_value, items))))
+        for part, items in change._asdict().items()
+        if items
+    ]
+    return _format("change_list", key=name, parts="; ".join(parts) or _format("list_same_items"))
 
 
 def _format_place(effects: list[Effect]) -> str:
@@ -218,7 +276,8 @@ def _format_place(effects: list[Effect]) -> str:
         named = _format("more_nodes", nodes=named, count=len(nodes) - _MAX_LISTED_NODES)
     # Effects outside the steps are mentioned only if no step is affected.
     steps = [_format_step(effect.step) for effect in effects if effect.step]
-    return _format("place", nodes=named, steps=", ".join(steps) or _format("frame"))
+    named_steps = ", ".join(steps) or _format("frame")
+    return _format("place", nodes=named, steps=named_steps) if nodes else named_steps
 
 
 def _format_step(step: str) -> str:
@@ -226,8 +285,8 @@ def _format_step(step: str) -> str:
     return step if topic == step else _format("step_does", step=step, does=topic)
 
 
-def _format_permissions(compared: Comparison, quote: _Quote) -> list[str]:
-    return [_format_permission(change, quote) for change in compared.permissions]
+def _format_permissions(effects: Effects, quote: _Quote) -> list[str]:
+    return [_format_permission(change, quote) for change in effects.permissions]
 
 
 def _format_permission(change: PermissionChange, quote: _Quote) -> str:
@@ -237,8 +296,8 @@ def _format_permission(change: PermissionChange, quote: _Quote) -> str:
     return _format(f"permission_{change.fate}", holder=holder, role=quote(role), path=quote(path), through=through)
 
 
-def _format_surviving_keys(compared: Comparison, quote: _Quote) -> list[str]:
+def _format_surviving_keys(effects: Effects, quote: _Quote) -> list[str]:
     return [
         _format("surviving_key", label=quote(key.label), place=quote(key.place), nodes=", ".join(key.nodes))
-        for key in compared.surviving_keys
+        for key in effects.surviving_keys
     ]

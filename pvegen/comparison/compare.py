@@ -16,6 +16,7 @@ from collections.abc import Hashable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.comparison import variants as vary
+from pvegen.comparison.added_code import SharedCodeChange, compare_shared_code
 from pvegen.comparison.added_values import list_added_values
 from pvegen.comparison.bare import omit_tables
 from pvegen.comparison.changed_steps import find_changed_steps
@@ -34,7 +35,7 @@ from pvegen.describe.derivation.views import View, derive_cluster_settings, sort
 from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
 from pvegen.script.risks import UPDATE_RISKS, Risk, get_rank
-from pvegen.shell.render import Renderer
+from pvegen.shell.render import NodeCode, Renderer
 from pvegen.tables.diff_rules import PermissionChange
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.edit import ChangedStep, Edit, Side
@@ -85,6 +86,7 @@ class Comparison(NamedTuple):
     """The result of comparing two descriptions.
 
     `run` lists the nodes whose scripts must be run again, in run order. `added` and `removed` are node names.
+    `shared_code` is the shared code that the change adds to the scripts, or takes out.
     """
 
     changes: list[Change]
@@ -93,6 +95,7 @@ class Comparison(NamedTuple):
     removed: list[str]
     permissions: Sequence[PermissionChange] = ()
     surviving_keys: Sequence[SurvivingKey] = ()
+    shared_code: SharedCodeChange = SharedCodeChange()
 
 
 def compare_clusters(
@@ -120,8 +123,15 @@ def compare_clusters(
     removed = [node for node in before if node not in after]
 
     dropped = list_dropped_objects(old, new)
+    old_code = {node: renderer.render_node_code(script) for node, script in before.items()}
+    new_code = {
+        node: old_code[node] if script == before.get(node) else renderer.render_node_code(script)
+        for node, script in after.items()
+    }
     finder = _EffectFinder(
-        Side(old.description, old_target, before), Side(new.description, new_target, after), renderer
+        Side(old.description, old_target, before),
+        Side(new.description, new_target, after),
+        _find_unchanged_nodes(old_code, new_code),
     )
     changes = finder.list_changes(renames, dropped)
     nodes_to_run = _find_nodes_to_run(finder.all_steps, changes) | set(added)
@@ -132,18 +142,19 @@ def compare_clusters(
     if added:
         changes += _list_tables_of_new_nodes(new, new_target, added, renderer)
     permissions = _list_permission_changes(old.description, new.description, dropped)
-    return Comparison(changes, run, added, removed, permissions, find_surviving_keys(old, new))
+    shared_code = compare_shared_code(old_code.values(), new_code.values()) if changes else SharedCodeChange()
+    return Comparison(changes, run, added, removed, permissions, find_surviving_keys(old, new), shared_code)
 
 
 class _EffectFinder:
     """Attributes the steps that differ between two sides (`all_steps`) to single changes of the description."""
 
-    def __init__(self, old: Side, new: Side, renderer: Renderer) -> None:
+    def __init__(self, old: Side, new: Side, unchanged_nodes: set[str]) -> None:
         self._old, self._new = old, new
         self._unchanged_nodes: set[str] = set()
         # An older format is planned like the current one, but its real scripts were different.
         if old.description.format == new.description.format:
-            self._unchanged_nodes = _find_unchanged_nodes(old.scripts, new.scripts, renderer)
+            self._unchanged_nodes = unchanged_nodes
         self.all_steps = [
             step for step in find_changed_steps(old.scripts, new.scripts) if step.node not in self._unchanged_nodes
         ]
@@ -235,16 +246,10 @@ class _EffectFinder:
         return find_changed_steps(new_without_change, self._new.scripts)
 
 
-def _find_unchanged_nodes(before: dict[str, Script], after: dict[str, Script], renderer: Renderer) -> set[str]:
+def _find_unchanged_nodes(before: Mapping[str, NodeCode], after: Mapping[str, NodeCode]) -> set[str]:
     """Returns the nodes whose script text stays the same, even if a template value that it never prints differs."""
-    unchanged = set()
-    for node, new in after.items():
-        old = before.get(node)
-        if old is None:
-            continue
-        if old == new or _render_for_comparison(renderer, old) == _render_for_comparison(renderer, new):
-            unchanged.add(node)
-    return unchanged
+    old_texts = {node: (code.manager, code.text) for node, code in before.items()}
+    return {node for node, code in after.items() if old_texts.get(node) == (code.manager, code.text)}
 
 
 def _find_nodes_to_run(all_steps: Sequence[ChangedStep], changes: Sequence[Change]) -> set[str]:
@@ -273,14 +278,6 @@ def _list_tables_of_new_nodes(view: View, target: Target, added: list[str], rend
     nodes = tuple(omit_tables(node, ("node",)) if node.name in added else node for node in view.description.node)
     bare = derive_cluster_settings(vary.copy_with_value(view.description, ("node",), nodes))
     return compare_clusters(bare, target, view, target, renderer).changes
-
-
-def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, list[str]]:
-    """Returns a script's node-specific lines, after the network manager, which selects its runtime.
-
-    Two scripts are equal if these results are equal.
-    """
-    return plan.values["manager"], renderer.render_node_lines(plan)
 
 
 def _plan_scripts_by_node(view: View, target: Target) -> dict[str, Script]:

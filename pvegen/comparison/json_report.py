@@ -30,11 +30,13 @@ to the commit whose script it gets again. The fields from "runtime_changed" to "
 built scripts to compare. If the shared code is not committed, any change of it sets "runtime_changed" and
 "hands_changed", and "chapters_changed" is empty.
 For a new cluster, all nodes are in "added", and "changes" adds each node and table.
+For several descriptions, "clusters" lists one such object for each, with the name in "cluster".
 """
 
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from typing import Any
 
 from pvegen import __version__
@@ -48,9 +50,23 @@ from pvegen.script.risks import Risk, get_rank
 
 def format_diff_json(report: DiffReport) -> str:
     """Formats a comparison as JSON."""
+    return _dump(_convert_report_to_json(report))
+
+
+def format_fleet_json(reports: Mapping[str, DiffReport]) -> str:
+    """Formats the comparisons, by the names of their clusters, as JSON."""
+    clusters = [{"cluster": name, **_convert_report_to_json(report)} for name, report in reports.items()]
+    return _dump({"format": 1, "pvegen": __version__, "clusters": clusters})
+
+
+def _dump(data: dict[str, Any]) -> str:
+    return json.dumps(data, indent=2, ensure_ascii=False) + "\n"
+
+
+def _convert_report_to_json(report: DiffReport) -> dict[str, Any]:
     compared, code = report.compared, report.before.code
     parts = code.parts if code else None
-    data = {
+    return {
         "format": 1,
         "pvegen": __version__,
         "old": report.old,
@@ -63,7 +79,7 @@ def format_diff_json(report: DiffReport) -> str:
         "dropped": [{"name": item.name, "fate": item.fate, "command": item.command} for item in report.dropped],
         "permissions": [{"fate": item.fate, **item.grant._asdict()} for item in compared.permissions],
         "surviving_keys": [item._asdict() for item in compared.surviving_keys],
-        "chapters_added": list(report.shared_code.added),
+        "chapters_added": list(report.compared.shared_code.added),
         "reverted": dict(report.reverted),
         "built_otherwise": list(code.scripts) if code else [],
         "runtime_changed": parts.old != parts.new if parts else None,
@@ -75,7 +91,6 @@ def format_diff_json(report: DiffReport) -> str:
         "warnings": [_convert_warning_to_json(warning) for warning in report.warnings],
         "new_nodes": [node._asdict() for node in report.new_nodes],
     }
-    return json.dumps(data, indent=2, ensure_ascii=False) + "\n"
 
 
 def _convert_change_to_json(change: Change) -> dict[str, Any]:

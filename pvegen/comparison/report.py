@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from pvegen.comparison.added_code import SharedCodeChange
 from pvegen.comparison.baseline import Baseline
 from pvegen.comparison.compare import Comparison
 from pvegen.comparison.new_nodes import NewNode
@@ -20,10 +19,10 @@ class DiffReport(NamedTuple):
     - `runbook`: the command that writes instructions for the manual steps, or "" if there are none.
     - `reverted`: maps each node whose script returns to an earlier version to the commit of that version.
     - `dropped`: the objects that only the old description has.
-    - `shared_code`: the shared code that the change adds to the scripts, or takes out.
     - `replaced`: the nodes that get a new machine.
     - `obstacle`: why the new scripts must not be run, or "".
     - `warnings`: those that only the new description has.
+    - `nodes`: the nodes of the new description.
     """
 
     before: Baseline
@@ -32,11 +31,11 @@ class DiffReport(NamedTuple):
     runbook: str = ""
     reverted: Mapping[str, str] = {}
     dropped: Sequence[DroppedObject] = ()
-    shared_code: SharedCodeChange = SharedCodeChange()
     replaced: Sequence[str] = ()
     obstacle: str = ""
     warnings: Sequence[Finding] = ()
     new_nodes: Sequence[NewNode] = ()
+    nodes: Sequence[str] = ()
 
     @property
     def old(self) -> str:

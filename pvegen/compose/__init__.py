@@ -14,6 +14,7 @@ from typing import Any
 
 from pvegen.compose import membership, network
 from pvegen.compose import node as host
+from pvegen.compose.cluster_build import plan_cluster_build
 from pvegen.compose.membership import joins_through_api, needs_ssh_trust
 from pvegen.compose.table_steps import collect_secret_names, plan_stage, plan_stage_with_site_steps
 from pvegen.describe.derivation.views import NodeView, View
@@ -26,22 +27,23 @@ __all__ = ["Script", "Step", "plan_node_script_by_index", "plan_node_scripts"]
 
 def plan_node_scripts(view: View, target: Target) -> list[Script]:
     """Decide the steps and template values of every node's setup script, in the order of the description."""
-    return [_plan_node_script(view, target, node) for node in view.nodes]
+    cluster_build = plan_cluster_build(view, target)
+    return [_plan_node_script(view, target, node, cluster_build) for node in view.nodes]
 
 
 def plan_node_script_by_index(view: View, target: Target, number: int) -> Script:
     """Decide the steps and template values of one node's setup script, given the node's index in the description."""
-    return _plan_node_script(view, target, view.nodes[number])
+    return _plan_node_script(view, target, view.nodes[number], plan_cluster_build(view, target))
 
 
-def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
-    steps = _plan_steps(view, target, node)
+def _plan_node_script(view: View, target: Target, node: NodeView, cluster_build: list[str]) -> Script:
+    steps = _plan_steps(view, target, node, cluster_build)
     return Script(node.name, steps, _plan_script_values(view, target, node, steps))
 
 
-def _plan_steps(view: View, target: Target, node: NodeView) -> list[Step]:
+def _plan_steps(view: View, target: Target, node: NodeView, cluster_build: list[str]) -> list[Step]:
     """Return a node's steps in order. A stage is a position at which tables such as [[storage]] add their steps."""
-    steps = [host.plan_host_checks(view, target, node), host.plan_time_sync(view, target, node)]
+    steps = [host.plan_host_checks(view, target, node, cluster_build), host.plan_time_sync(view, target, node)]
     steps += network.plan_network_steps(view, target, node)
     steps.append(host.plan_host_names(view, target, node))
     steps += plan_stage("apt", view, target, node)

@@ -12,6 +12,11 @@ from pvegen.targets import Target
 _ID_LENGTH = 16
 
 
+def plan_cluster_build(view: View, target: Target) -> list[str]:
+    """Return the cluster's checksum and its first node, or nothing for a single node."""
+    return [compute_cluster_build(view, target), view.nodes[0].name] if view.is_cluster else []
+
+
 def compute_cluster_build(view: View, target: Target) -> str:
     """Return a checksum of the cluster-wide settings and of who may log in. It is the same for all nodes.
 

@@ -11,7 +11,6 @@ from datetime import date
 from typing import Any
 
 from pvegen import network
-from pvegen.compose.cluster_build import compute_cluster_build
 from pvegen.compose.described_objects import list_described_object_lines
 from pvegen.compose.network import list_main_nics
 from pvegen.describe.derivation import time_servers
@@ -29,7 +28,7 @@ EPOCH = date(1970, 1, 1)
 RTC_DIRECTIVES = ("rtcfile /var/lib/chrony/rtc", "rtcautotrim 1", "rtconutc")
 
 
-def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
+def plan_host_checks(view: View, target: Target, node: NodeView, cluster_build: list[str]) -> Step:
     values = {
         "release_file": target.release["file"],
         "release_pattern": target.release["pattern"],
@@ -42,7 +41,7 @@ def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
         "mac_nics": network.replace_macs_with_nic_names(list_main_nics(node), network.list_nic_macs(node)),
         "machine_id": node.node.machine_id,
         # The checksum of the cluster-wide settings, on which all nodes must agree, and the node that applies them.
-        "cluster_build": [compute_cluster_build(view, target), view.nodes[0].name] if view.is_cluster else [],
+        "cluster_build": cluster_build,
         "declined_undos": _list_declined_undos(view),
         "lists_objects": node is view.nodes[0],
         "described_objects": list_described_object_lines(view) if node is view.nodes[0] else [],

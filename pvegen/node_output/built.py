@@ -83,6 +83,13 @@ def find_build(cluster: str) -> Build | None:
     return load_build(folder) if (folder / MANIFEST).is_file() else None
 
 
+def list_built_clusters(output: Path | None) -> list[str]:
+    """Return the clusters in an output folder such as dist/. The folder of one cluster has none."""
+    if output is None or (output / MANIFEST).is_file():
+        return []
+    return sorted(path.parent.name for path in output.glob(f"[!.]*/{MANIFEST}"))
+
+
 def get_build_folder(cluster: str) -> Path:
     """Return the folder to which `pvegen build` writes a cluster by default."""
     return Path("dist") / cluster

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pvegen import __version__
 from pvegen.describe.model.source_file import SourceFile
 from pvegen.messages.catalogue import make_user_error
+from pvegen.output.manifest_texts import join_texts, split_texts
 from pvegen.output.parts import PARTS
 from pvegen.support.conflicts import list_conflict_sides
 
@@ -148,7 +149,7 @@ def render_manifest(
             "order": [f"{node.name}.sh" for node in sort_nodes_in_run_order(view.nodes)],
             "script": [format_script(node.name, node.member) for node in view.nodes],
             "runbook": [{"file": name, **format_checksum(name)} for name in runbook],
-            "stated": convert_to_plain_data(view.description),
+            "stated": split_texts(convert_to_plain_data(view.description)),
         }
     )
 
@@ -225,7 +226,7 @@ def parse_manifest(text: str) -> Manifest:
             order=order,
             scripts=scripts,
             runbook=runbook,
-            stated=stated if isinstance(stated, dict) else None,
+            stated=join_texts(stated) if isinstance(stated, dict) else None,
             snippets=tuple(map(str, data.get("snippets", []))),
             customized=tuple(_validate_name(file, _BUILT_PATH) for file in data.get("customized", [])),
             targets=str(data.get("targets", "")),

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import textwrap
 from collections.abc import Sequence
+from functools import cache
 
 from pvegen.shell.chapters import Chapter
 
@@ -33,6 +34,7 @@ def format_index(chapters: Sequence[Chapter]) -> str:
     return _HEADING + "".join(_format_row(*row) for row in [*rows, *_RUNTIME_SECTIONS]) + "\n"
 
 
+@cache
 def _format_row(name: str, changes_state: bool, purpose: str) -> str:
     start = f"#   {name:<20} {'changes' if changes_state else '':<8} "
     return textwrap.fill(purpose, _WIDTH, initial_indent=start, subsequent_indent="#".ljust(len(start))) + "\n"

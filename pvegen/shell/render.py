@@ -18,7 +18,7 @@ from __future__ import annotations
 
 import os
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pvegen import __version__
 from pvegen.describe.model.description import Limits
@@ -57,6 +57,15 @@ _DIGEST = re.compile(r"\b[0-9a-f]{64}$", re.MULTILINE)
 _QUOTED = re.compile(r"""(?<!\S)#.*|'[^']*'|"[^"$]*\"""")
 # The chapter functions that the runtime itself calls, by network manager.
 _CALLED_BY_RUNTIME = {"etcnet": ["want_absent"]}
+
+
+class NodeCode(NamedTuple):
+    """A script's own text without its checksum, and its shared code. The network manager selects the runtime."""
+
+    manager: str
+    text: str
+    chapters: list[Chapter]
+    runtime: Runtime
 
 
 class Renderer:
@@ -126,6 +135,13 @@ class Renderer:
         marked_text, _ = self._render_node_specific_code(script)
         head = quote.remove_internal_markers(marked_text.removesuffix(_SCRIPT_END))
         return head.split("\n")[:-1]
+
+    def render_node_code(self, script: Script) -> NodeCode:
+        """Renders the node-specific code of a script, and selects its shared code. Raises SnippetError."""
+        marked_text, _ = self._render_node_specific_code(script)
+        marked_head = marked_text.removesuffix(_SCRIPT_END)
+        chapters, runtime = self._select_shared_code(script, quote.strip_data(marked_head))
+        return NodeCode(script.values["manager"], quote.remove_internal_markers(marked_head), chapters, runtime)
 
     def get_runtime(self, manager: str) -> Runtime:
         """Returns the shared shell library (runtime) for nodes with this network manager, such as ifupdown2."""

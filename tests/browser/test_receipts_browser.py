@@ -13,8 +13,10 @@ import pytest
 from helpers.browser import Browser
 from helpers.runbook_browser_support import FIND_LOW_CONTRAST, FIND_OVERFLOW, WIDTHS
 
+from pvegen.node_output.receipts.fleet_report import ClusterRow, format_fleet_html
 from pvegen.node_output.receipts.html_report import format_summary_html
 from pvegen.node_output.receipts.parser import Receipt
+from pvegen.node_output.receipts.remaining_access import RemainingAccess
 from pvegen.node_output.receipts.summary import Build, Remark, summarize_receipts
 
 pytestmark = pytest.mark.browser
@@ -44,11 +46,25 @@ def render_report(names: Sequence[str], *, healthy: bool) -> str:
     return format_summary_html(summarize_receipts(receipts, known, NOW, left_out), known)
 
 
+def render_fleet(count: int) -> str:
+    """Returns the page for that many clusters, with every verdict."""
+    access = RemainingAccess([f"user/administrator-{number}@example.org" for number in range(12)], is_complete=False)
+    kinds = [
+        ClusterRow("", "complete", [("1a2b3c4", "current")], 3600, ["9.2.11"], RemainingAccess([], is_complete=True)),
+        ClusterRow("", "faults", [("1a2b3c4", "current")], 9e6, ["9.2.11"], RemainingAccess([], is_complete=True)),
+        ClusterRow("", "incomplete", [("5d6e7f8", "older")], 9e7, ["8.4.1", "9.2.11"], access),
+        ClusterRow("", "no_report"),
+    ]
+    rows = [kinds[number % len(kinds)]._replace(cluster=f"branch-{number}") for number in range(count)]
+    return format_fleet_html(rows, ["<b>north</b>.report is damaged"])
+
+
 CASES = {
     "well": render_report(["pve1", "pve2", "pve3"], healthy=True),
     "bad": render_report(["pve1", "pve2", "pve3"], healthy=False),
     "many": render_report([f"node-number-{number}" for number in range(16)], healthy=False),
     "long": render_report(["n" * 63, "m" * 63], healthy=False),
+    "fleet": render_fleet(50),
 }
 # Reports whether the page scrolls horizontally, and which elements overflow the window and cannot be scrolled to.
 FIND_UNREACHABLE = f"""(() => {{

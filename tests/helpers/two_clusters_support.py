@@ -1,4 +1,4 @@
-"""A copy of examples/two-clusters that a test can edit."""
+"""A copy of examples/fleet that a test can edit."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from helpers import workstation
 
 
 def copy_two_clusters(parent: Path) -> Path:
-    return Path(shutil.copytree(workstation.ROOT / "examples" / "two-clusters", parent / "clusters"))
+    return Path(shutil.copytree(workstation.ROOT / "examples" / "fleet", parent / "clusters"))
 
 
 def offboard_boris(folder: Path) -> None:

@@ -27,6 +27,7 @@ h1 {{ font-size: 1.5em }}
 .wide {{ overflow-x: auto; margin: 1em 0 }}
 table {{ border-collapse: collapse }}
 th, td {{ border: 1px solid #888; padding: .2em .6em; text-align: left; white-space: nowrap }}
+td.long {{ white-space: normal; min-width: 12em }}
 th:first-child {{ position: sticky; left: 0; background: Canvas; color: CanvasText }}
 .failed {{ background: #b3261e; color: #fff }}
 .waits {{ background: #ffe08a; color: #000 }}
@@ -55,15 +56,21 @@ def format_summary_html(summary: Summary, built: Build | None) -> str:
         if remarks := format_remarks(getattr(summary, name), summary):
             items = "".join(f"<li>{html.escape(remark)}</li>" for remark in remarks)
             lists += f"<h2>{html.escape(messages[title])}</h2>\n<ul>{items}</ul>\n"
-    return _PAGE.format(
-        title=html.escape(messages["title"].format(cluster=summary.cluster)),
-        state="ok" if summary.complete else "failed",
-        verdict=html.escape(format_verdict(summary)),
+    return format_page(
+        title=messages["title"].format(cluster=summary.cluster),
+        is_ok=summary.complete,
+        verdict=format_verdict(summary),
         tables="\n".join(
             _format_html_table(summary, built, summary.nodes[start : start + NODES_PER_TABLE]) for start in starts
         ),
         lists=lists,
     )
+
+
+def format_page(*, title: str, is_ok: bool, verdict: str, tables: str, lists: str) -> str:
+    """Return a complete page. `title` and `verdict` are text, and `tables` and `lists` are HTML."""
+    state = "ok" if is_ok else "failed"
+    return _PAGE.format(title=html.escape(title), state=state, verdict=html.escape(verdict), tables=tables, lists=lists)
 
 
 def _format_html_table(summary: Summary, built: Build | None, nodes: list[str]) -> str:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import subprocess
 from collections.abc import Iterator
+from functools import cached_property
 from pathlib import Path
 
 from pvegen.comparison.rebuild import Rebuilder
@@ -25,20 +26,32 @@ _REVISIONS = {
 _LOG = ("log", "--no-show-signature", "--no-color", "--date=short", "--format=%h %cd", f"--max-count={_MAX_COMMITS}")
 
 
-def find_commit_that_builds(folder: Path, node: str, digest: str) -> PastBuild | None:
-    """Return a recent commit whose build in `folder` gives the node a script with this digest."""
-    rebuilder = Rebuilder()
-    try:
-        for build in _list_recent_builds(folder):
-            manifest = _read_manifest(folder, build.commit)
-            if manifest is None or manifest.has_checksums:
-                continue
-            version_file = _read_file(folder, build.commit, VERSION)
-            if rebuilder.compute_digests(manifest, version_file, [node]).get(node) == digest:
-                return build
-    except (OSError, subprocess.SubprocessError):
-        return None
-    return None
+class RebuiltHistory:
+    """The recent builds of one cluster's folder. Each commit is read once, for all nodes."""
+
+    def __init__(self, folder: Path) -> None:
+        self._folder, self._rebuilder = folder, Rebuilder()
+        self._files: dict[str, tuple[Manifest | None, bytes]] = {}
+
+    @cached_property
+    def _builds(self) -> list[PastBuild]:
+        return list(_list_recent_builds(self._folder))
+
+    def find_commit_that_builds(self, node: str, digest: str) -> PastBuild | None:
+        """Return a recent commit whose build gives the node a script with this digest."""
+        try:
+            return next((build for build in self._builds if self._compute_digest(build.commit, node) == digest), None)
+        except (OSError, subprocess.SubprocessError):
+            return None
+
+    def _compute_digest(self, commit: str, node: str) -> str | None:
+        if commit not in self._files:
+            manifest = read_committed_manifest(self._folder, commit)
+            self._files[commit] = manifest, _read_file(self._folder, commit, VERSION)
+        manifest, version_file = self._files[commit]
+        if manifest is None or manifest.has_checksums:
+            return None
+        return self._rebuilder.compute_digests(manifest, version_file, [node]).get(node)
 
 
 def _list_recent_builds(folder: Path) -> Iterator[PastBuild]:
@@ -50,10 +63,11 @@ def _list_recent_builds(folder: Path) -> Iterator[PastBuild]:
             yield PastBuild(age, *line.split())
 
 
-def _read_manifest(folder: Path, commit: str) -> Manifest | None:
+def read_committed_manifest(folder: Path, commit: str) -> Manifest | None:
+    """Return the manifest that a built folder had at a commit, or None if git has no valid one."""
     try:
         return parse_manifest(_read_file(folder, commit, MANIFEST).decode())
-    except ValueError:
+    except (ValueError, OSError, subprocess.SubprocessError):
         return None
 
 

@@ -104,7 +104,7 @@ def format_status_tables(summary: Summary, built: Build | None) -> list[str]:
     lines = [load_receipt_messages()["title"].format(cluster=summary.cluster), ""]
     for start in range(0, len(summary.nodes), NODES_PER_TABLE):
         rows = list_table_rows(summary, built, summary.nodes[start : start + NODES_PER_TABLE])
-        lines += [*_format_text_table(rows), ""]
+        lines += [*format_text_table(rows), ""]
     return lines
 
 
@@ -199,7 +199,8 @@ def _format_timestamp(seconds: int) -> str:
         return "?"
 
 
-def _format_text_table(cells: Iterator[list[str]]) -> list[str]:
+def format_text_table(cells: Iterator[list[str]]) -> list[str]:
+    """Return the lines of a table, whose first row is its header."""
     header, *rows = cells
     widths = [max(map(len, column)) for column in zip(header, *rows, strict=True)]
     rule = ["-" * width for width in widths]

@@ -1,4 +1,4 @@
-"""The commands see the files that a description includes: examples/two-clusters, after a person has left."""
+"""The commands see the files that a description includes: examples/fleet, after a person has left."""
 
 from __future__ import annotations
 

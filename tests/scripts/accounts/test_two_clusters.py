@@ -1,4 +1,4 @@
-"""examples/two-clusters on nodes: a person who leaves the shared file leaves both clusters."""
+"""examples/fleet on nodes: a person who leaves the shared file leaves both clusters."""
 
 from __future__ import annotations
 

@@ -139,8 +139,8 @@ def test_the_advice_for_a_report_names_the_bundle_command(
     nodes = ["pve1", "pve2"]
     other_build = Build("mypve", nodes, dict.fromkeys(nodes, "b" * 64), {}, has_signers=has_signers)
     monkeypatch.setattr(built, "find_build", lambda cluster: other_build)
-    monkeypatch.setattr("pvegen.commands.receipts.find_edited_description", lambda folder: "")
-    monkeypatch.setattr("pvegen.commands.receipts.find_build_in_history", lambda *arguments: None)
+    monkeypatch.setattr("pvegen.commands.receipt_input.find_edited_description", lambda folder: "")
+    monkeypatch.setattr("pvegen.commands.receipt_input.find_build_in_history", lambda *arguments: None)
     for file, right, wrong in (("mypve.report", command, "sh pve1.sh"), ("pve1.receipt", "sh pve1.sh", command)):
         assert run(["receipts", file, "--format", form]) == 1
         advice = " ".join(capsys.readouterr().out.split())

@@ -452,7 +452,7 @@ def test_broken_and_foreign_files_are_named_and_the_rest_is_shown(
     Path("cut").write_bytes(build_receipt_bytes()[:200])
     Path("alien").write_bytes(b"hello\n")
     Path("other").write_bytes(build_receipt_bytes(cluster="elsewhere"))
-    assert run(["receipts", *PATHS, "cut", "alien", "other", "missing"]) == 1
+    assert run(["receipts", "--built", "dist/trio", *PATHS, "cut", "alien", "other", "missing"]) == 1
     out = capsys.readouterr()
     assert "Cluster complete" in out.out
     for message in (

@@ -1,0 +1,153 @@
+"""One person leaves twelve sites: one review, one `bundle`, and one table of their reports."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import pytest
+from helpers import workstation
+from helpers.fleet_support import EXAMPLE, commit_all, write_fleet, write_report
+from helpers.two_clusters_support import offboard_boris
+
+from pvegen.messages.catalogue import format_message
+
+pytestmark = [pytest.mark.not_quick, pytest.mark.xdist_group("fleet")]
+
+SPECIAL, UNVISITED = "site3", ["site3", "site7"]
+# The lines of a terminal window.
+SCREEN = 40
+
+
+class Fleet(NamedTuple):
+    folder: Path
+    names: list[str]
+    old_commit: str
+    new_commit: str
+
+    def run(self, *arguments: str) -> workstation.CommandResult:
+        return workstation.run_pvegen(*arguments, cwd=self.folder, env={"COLUMNS": "120"})
+
+    def list_files(self, extension: str) -> list[str]:
+        return [f"{name}.{extension}" for name in self.names]
+
+    def read_rows(self, *arguments: str) -> dict[str, Any]:
+        done = self.run("receipts", "--format", "json", *arguments)
+        document = json.loads(done.stdout)
+        assert done.returncode == (0 if document["complete"] else 1)
+        return {row["cluster"]: row for row in document["clusters"]}
+
+
+@pytest.fixture(scope="module")
+def fleet(tmp_path_factory: pytest.TempPathFactory) -> Fleet:
+    """The repository after the round of visits. One site also has Boris's key for root, which stays described."""
+    folder = tmp_path_factory.mktemp("fleet")
+    fleet = Fleet(folder, write_fleet(folder, 12, nodes=2), "", "")
+    root_keys = next(line for line in (EXAMPLE / "harbour.toml").read_text().splitlines() if "root_keys" in line)
+    with open(folder / f"{SPECIAL}.toml", "a") as description:
+        description.write(f"[ssh]\n{root_keys}\n")
+    (folder / ".gitignore").write_text("*.report\n")
+
+    commits = []
+    for visited in (fleet.names, set(fleet.names) - set(UNVISITED)):
+        if commits:
+            offboard_boris(folder)
+        assert fleet.run("build", "--no-lint", *fleet.list_files("toml")).returncode == 0
+        commits.append(commit_all(folder))
+        for name in visited:
+            write_report(folder, name)
+    return fleet._replace(old_commit=commits[0], new_commit=commits[1])
+
+
+@pytest.fixture
+def copy(fleet: Fleet, tmp_path: Path) -> Fleet:
+    return fleet._replace(folder=Path(shutil.copytree(fleet.folder, tmp_path / "copy", copy_function=shutil.copy)))
+
+
+@pytest.mark.parametrize("form", ["text", "markdown"])
+def test_the_review_shows_a_shared_effect_once_and_the_differing_site_apart(fleet: Fleet, form: str) -> None:
+    done = fleet.run("diff", "--since", "HEAD~", "--exit-code", "--format", form, *fleet.list_files("toml"))
+    assert done.returncode == 4 and len(done.stdout.splitlines()) <= 2 * SCREEN
+
+    heading = format_message("review", "fleet_some", count=1, total=12, clusters=SPECIAL)
+    shared, own = done.stdout.split(heading)
+    assert format_message("review", "fleet_all", total=12, clusters="site1, site2") in shared
+    assert shared.count("pveum userdel boris@pve") == 1 and "boris@laptop" not in shared
+    assert "boris@laptop" in own and "boris@pve" not in own
+
+
+def test_diff_refuses_what_needs_one_description(fleet: Fleet, tmp_path: Path) -> None:
+    for option in (("--against", "site3.toml"), ("--runbook", str(tmp_path))):
+        assert fleet.run("diff", *option, "site1.toml", "site2.toml").returncode == 2
+    twice = fleet.run("diff", "site1.toml", str(fleet.folder / "site1.toml"))
+    assert twice.returncode == 1 and "--against" in twice.stderr
+
+
+def test_diff_names_unchanged_and_new_clusters(copy: Fleet) -> None:
+    shutil.rmtree(copy.folder / "dist" / "site2")
+    arguments = ("site1.toml", "site2.toml")
+    assert format_message("review", "fleet_unchanged", clusters="site1") in copy.run("diff", *arguments).stdout
+    clusters = json.loads(copy.run("diff", "--format", "json", *arguments).stdout)["clusters"]
+    assert [(one["cluster"], one["added"]) for one in clusters] == [("site1", []), ("site2", ["site2-1", "site2-2"])]
+
+
+def test_one_command_makes_all_bundles(copy: Fleet) -> None:
+    assert copy.run("bundle", *(f"dist/{name}" for name in copy.names)).returncode == 0
+    assert len(list(copy.folder.glob("site*.tar"))) == 12
+
+
+def test_receipts_names_the_sites_that_still_admit_the_person(fleet: Fleet, tmp_path: Path) -> None:
+    page = tmp_path / "fleet.html"
+    done = fleet.run("receipts", "--built", "dist", "--html", str(page), *fleet.list_files("report"))
+    assert done.returncode == 1
+    assert [line.split()[0] for line in done.stdout.splitlines() if "boris" in line] == UNVISITED
+    assert done.stdout.endswith(format_message("receipts", "fleet_result_access", names="site3, site7") + "\n")
+    assert page.read_text().count("account/boris, user/boris@pve") == 2
+
+    for name, row in fleet.read_rows(*fleet.list_files("report")).items():
+        is_old = name in UNVISITED
+        build = (
+            {"commit": fleet.old_commit, "age": "older"} if is_old else {"commit": fleet.new_commit, "age": "current"}
+        )
+        assert (row["builds"], row["pve"], row["is_access_known"]) == ([build], ["9.2.11"], True)
+        assert (row["verdict"], row["access"]) == (
+            ("incomplete", ["account/boris", "user/boris@pve"]) if is_old else ("complete", [])
+        )
+
+
+def test_complete_clusters_succeed_unless_a_built_one_has_no_report(fleet: Fleet) -> None:
+    done = fleet.run("receipts", "site1.report", "site2.report")
+    assert (done.returncode, done.stderr) == (0, "")
+    assert done.stdout.endswith(format_message("receipts", "fleet_result_complete", total=2) + "\n")
+    rows = fleet.read_rows("--built", "dist", "site1.report")
+    assert (len(rows), rows["site2"]["verdict"], rows["site2"]["is_access_known"]) == (12, "no_report", False)
+
+
+def test_a_damaged_report_or_build_hides_no_other(copy: Fleet) -> None:
+    report = copy.folder / "site2.report"
+    report.write_bytes(report.read_bytes()[:700])
+    done = copy.run("receipts", "site2.report", "site1.report")
+    assert done.returncode == 1 and "site2.report" in done.stdout and "\nsite1 " in done.stdout
+    assert done.stdout.endswith(format_message("receipts", "fleet_result_ignored") + "\n")
+
+    (copy.folder / "dist/site4/manifest.toml").write_text("damaged")
+    rows = copy.read_rows("site4.report", "site1.report")
+    assert (rows["site1"]["verdict"], rows["site4"]["verdict"]) == ("complete", "unusable")
+
+
+def test_access_is_unknown_unless_the_receipts_and_git_show_it(copy: Fleet) -> None:
+    write_report(copy.folder, "site1", call="check", status=2)
+    write_report(copy.folder, "site2", more=["access account/carl"])
+    with open(copy.folder / "site4.toml", "a") as description:
+        description.write('[[user]]\nname = "dora@pve"\n')
+    shutil.rmtree(copy.folder / ".git")
+
+    rows = copy.read_rows("site1.report", "site2.report", "site4.report", "site7.report")
+    assert {name: (row["access"], row["is_access_known"]) for name, row in rows.items()} == {
+        "site1": ([], False),
+        "site2": (["account/carl"], True),
+        "site4": ([], False),
+        "site7": ([], False),
+    }
