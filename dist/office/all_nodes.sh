@@ -2037,7 +2037,7 @@ prepare_update() {
     fi
     if [ -n "$updates_all" ]; then update_members; fi
     write_report_once
-    on_node "$here" sh /root/update.sh ${package_folder:+"$package_folder"}
+    on_node "$here" sh /root/update.sh ${package_folder:+"$(select_cluster_folder "$package_folder")"}
     case $? in
         0) verify_updated_nodes ;;
         2) conclude 4 ;;
@@ -2347,8 +2347,13 @@ find_medium() {
     if [ -z "${PVEGEN_BUNDLE:-}" ] && [ ! -f "$searched_folder/$cluster.tar" ]; then
         if [ -f "$printed_mount_point/$cluster.tar" ]; then searched_folder=$printed_mount_point; fi
     fi
-    searched_folder=${package_folder:-$searched_folder}
+    searched_folder=$(select_cluster_folder "${package_folder:-$searched_folder}")
     if is_pvegen_medium "$searched_folder"; then printf '%s\n' "$searched_folder"; fi
+}
+
+# select_cluster_folder DIR: prints DIR/CLUSTER if that is a medium, as on a stick for several sites, and else DIR.
+select_cluster_folder() {
+    if is_pvegen_medium "${1%/}/$cluster"; then printf '%s\n' "${1%/}/$cluster"; else printf '%s\n' "$1"; fi
 }
 
 # supply_missing_packages: copies the medium to the nodes that lack a described package. After a failure, such a node

@@ -35,7 +35,8 @@ def write_medium(
     sizes = {medium / package.path: package.size for package in packages}
     sizes |= {medium / path.relative_to(copy): path.stat().st_size for path in indexes}
     sizes |= {medium / name: len(text) for name, text in source_files.items()}
-    rest = _format_size(sum(package.size for package in missing))
+    siblings = _list_sibling_media(medium)
+    rest = _format_size(sum(package.size for package in missing if not _list_copies(package, siblings)))
     print(medium_message("size", count=len(packages), size=_format_size(sum(sizes.values())), rest=rest))
 
     markers = {release / MARKER: format_marker(release, cluster, sizes) for release in releases}
@@ -50,7 +51,7 @@ def write_medium(
         path.parent.mkdir(exist_ok=True)
         path.touch()  # a folder with only the partial marker would count as foreign
         _write_file(path, data)
-    _download(medium, missing, apt)
+    _download(medium, [package for package in missing if not _copy_from_sibling(medium, package, siblings)], apt)
     _write_indexes(medium, copy, indexes)
     for name, text in source_files.items():
         _write_file(medium / name, text.encode())
@@ -92,6 +93,29 @@ def _delete_files(paths: Collection[Path]) -> None:
         path.unlink()
         with contextlib.suppress(OSError):
             os.removedirs(path.parent)
+
+
+def _list_sibling_media(medium: Path) -> list[Path]:
+    """Returns the media beside this one, such as those of the other sites on one stick."""
+    return sorted({marker.parents[1] for marker in medium.parent.glob(f"*/*/{MARKER}")} - {medium})
+
+
+def _list_copies(package: Package, siblings: Sequence[Path]) -> list[Path]:
+    return [sibling / package.path for sibling in siblings if os.path.isfile(sibling / package.path)]
+
+
+def _copy_from_sibling(medium: Path, package: Package, siblings: Sequence[Path]) -> bool:
+    """Copies a package from another medium, and returns whether one of them has had it intact."""
+    partial = medium / (package.path + PARTIAL)
+    for source in _list_copies(package, siblings):
+        partial.parent.mkdir(parents=True, exist_ok=True)
+        with contextlib.suppress(OSError):
+            shutil.copyfile(source, partial)
+        if _is_intact(partial, package):
+            partial.replace(medium / package.path)
+            return True
+        partial.unlink(missing_ok=True)
+    return False
 
 
 def _download(medium: Path, packages: Sequence[Package], apt: Apt) -> None:

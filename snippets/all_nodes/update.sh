@@ -22,7 +22,7 @@ prepare_update() {
     fi
     if [ -n "$updates_all" ]; then update_members; fi
     write_report_once
-    on_node "$here" sh /root/update.sh ${package_folder:+"$package_folder"}
+    on_node "$here" sh /root/update.sh ${package_folder:+"$(select_cluster_folder "$package_folder")"}
     case $? in
         0) verify_updated_nodes ;;
         2) conclude 4 ;;

@@ -136,6 +136,18 @@ def test_the_medium_is_given_or_beside_the_archive(console: Console, setup: str,
     assert result.stdout.split() == [STICK] * is_found
 
 
+@pytest.mark.parametrize("setup", ["PVEGEN_BUNDLE=", f"package_folder={STICK}/"])
+@pytest.mark.parametrize(("owner", "found"), [("office", f"{STICK}/office"), ("harbour", STICK)])
+def test_the_medium_in_the_clusters_own_folder_comes_first(
+    console: Console, setup: str, owner: str, found: str
+) -> None:
+    console.add_medium()
+    for name in ("office.tar", f"{owner}/trixie/pvegen-medium", f"{owner}/trixie/update.list"):
+        console.write(f"{STICK}/{name}")
+    result = console.run_functions(f"folder=/root/office printed_mount_point={STICK}; {setup}\nfind_medium")
+    assert result.stdout.strip().removesuffix("/") == found
+
+
 @pytest.mark.parametrize(
     ("arguments", "status", "calls"),
     [("apply", 0, "plan check apply verify"), ("plan", 4, "plan"), ("check --only files", 4, ""), ("verify", 0, "")],

@@ -395,3 +395,13 @@ def test_a_newer_snapshot_is_not_mixed_with_the_described_security_mirror(site: 
     security = f"{site.server.url}/debian-security"
     assert site.make("--security", security, tables=described) == UPDATES
     assert re.search(rf"{security} trixie-security: \w+, \d+ \w+ \d{{4}}", " ".join(site.output.split()))
+
+
+def test_only_the_packages_that_no_sibling_folder_has_intact_are_downloaded(site: Site) -> None:
+    assert site.make() == UPDATES
+    next(site.medium.rglob("extra_1_*.deb")).write_bytes(b"damaged")
+    site.medium = site.folder / "second site"
+    site.medium.mkdir()
+    assert site.make() == UPDATES
+    assert site.server.list_package_requests() == ["extra_1_amd64.deb"]
+    assert site.node.describe_update() == "small 4 updates are available, no reboot needed"
