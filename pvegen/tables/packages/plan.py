@@ -57,7 +57,7 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
         if mirror_keys:
             steps[-1].values["mirror_keys"] = mirror_keys
     if components or backports or repositories:
-        step = _plan_further_repositories(target, components, backports, repositories)
+        step = _plan_further_repositories(view, target, components, backports, repositories)
         if cluster_table.system and (components or backports):
             step.values["mirror"] = cluster_table.system
         steps.append(step)
@@ -100,14 +100,43 @@ def _list_described_sources(view: View, target: Target, node: NodeView) -> list[
 
 def plan_apt_repositories(view: View, target: Target) -> list[dict[str, Any]]:
     """Return the kind, file name and file content of the repositories of Proxmox VE, Ceph and the base system."""
+    sources = _list_signed_repositories(view, target)
+    return [
+        {
+            "kind": source.kind,
+            "file": _get_source_path(source, target),
+            "text": _format_source_file(_share_keys(source, sources), target),
+        }
+        for source in sources
+    ]
+
+
+def _list_signed_repositories(view: View, target: Target) -> list[_Repository]:
+    """Return the repositories of Proxmox VE, Ceph and the base system, with the keys of their mirrors."""
     keys = collect_mirror_keys(view.description.packages)
-    planned = []
+    sources = []
     for source in _list_repositories(view, target):
         is_mirror = not source.uri.startswith(tuple(_SERVERS.values()))
         mirror_key = get_mirror_keyring(source.kind) if is_mirror and source.kind in keys else ""
-        text = _format_source_file(source._replace(mirror_key=mirror_key), target)
-        planned.append({"kind": source.kind, "file": _get_source_path(source, target), "text": text})
-    return planned
+        sources.append(source._replace(mirror_key=mirror_key))
+    return sources
+
+
+def _share_keys(source: _Repository, sources: list[_Repository]) -> _Repository:
+    """Return the repository with the keys that all of `sources` with its Release file use.
+
+    APT rejects different keys for one address and suite (SetSignedBy in debmetaindex.cc). The site's key is preferred,
+    and that of Ceph comes last, because install_pve.sh does not write it.
+    """
+    sharing = [other for other in sources if _list_release_files(other) & _list_release_files(source)]
+    chosen = min(sharing, key=lambda other: (not other.mirror_key, other.kind == "ceph"), default=source)
+    return source._replace(key=chosen.key, mirror_key=chosen.mirror_key)
+
+
+def _list_release_files(source: _Repository) -> set[tuple[str, str]]:
+    """Return the address and suite of each Release file. Like APT's URItoFileName, this ignores the URL's scheme."""
+    address = source.uri.partition(":")[2].strip("/")
+    return {(address, suite) for suite in source.suites}
 
 
 def plan_mirror_keys(view: View) -> list[dict[str, str]]:
@@ -128,9 +157,9 @@ def plan_installation_repositories(view: View, target: Target, proxmox_domain: s
 
 
 def _plan_further_repositories(
-    target: Target, components: list[str], backports: str, repositories: list[Repository]
+    view: View, target: Target, components: list[str], backports: str, repositories: list[Repository]
 ) -> Step:
-    files = [file for repository in repositories for file in _list_repository_files(repository, target)]
+    files = list(_list_repository_files(view, target, repositories))
     # Only the node knows which format its entries for the base system have.
     component_files = (
         [f"{_SOURCES}components.{suffix}" for suffix in ("list", "sources")] if components or backports else []
@@ -149,24 +178,34 @@ def _plan_further_repositories(
     return Step(name="repositories", snippet="repositories", values=values)
 
 
-def _list_repository_files(table: Repository, target: Target) -> Iterator[dict[str, str]]:
-    """Yield the path and the text of a repository's key, and then those of its source file."""
+def _list_repository_files(view: View, target: Target, tables: list[Repository]) -> Iterator[dict[str, str]]:
+    """Yield for each repository the path and the text of its key, and then those of its source file."""
+    # A sources.list line names no vendor's key. APT then accepts the key that a later line names.
+    is_deb822 = target.packages["form"] == "sources"
+    earlier = [source for source in _list_signed_repositories(view, target) if source.mirror_key or is_deb822]
+    for table in tables:
+        repository = _convert_repository(table, target)
+        if target.packages["form"] != "rpm":
+            armored_key = armor_public_keys(table.key.data) if table.key else None
+            yield {"path": repository.key, "text": armored_key or ""}
+            repository = _share_keys(repository, earlier)
+            earlier.append(repository)
+        yield {"path": _get_source_path(repository, target), "text": _format_source_file(repository, target)}
+
+
+def _convert_repository(table: Repository, target: Target) -> _Repository:
     kind = f"repository-{table.name}"
     components = " ".join(table.components)
     if target.packages["form"] == "rpm":
         suites = list(table.suites) or ["x86_64", "noarch"]
         uri = table.url.replace("file://", "file:")
-        repository = _Repository(kind, uri, suites, components or "classic", table.signer or "")
-    else:
-        suites = list(table.suites) or [target.packages["suite"]]
-        is_flat = suites[0].endswith("/")
-        if not components and not is_flat:
-            components = "main"
-        repository = _Repository(kind, table.url, suites, components, get_repository_keyring(table.name))
-        armored_key = armor_public_keys(table.key.data) if table.key else None
-        yield {"path": repository.key, "text": armored_key or ""}
+        return _Repository(kind, uri, suites, components or "classic", table.signer or "")
 
-    yield {"path": _get_source_path(repository, target), "text": _format_source_file(repository, target)}
+    suites = list(table.suites) or [target.packages["suite"]]
+    is_flat = suites[0].endswith("/")
+    if not components and not is_flat:
+        components = "main"
+    return _Repository(kind, table.url, suites, components, get_repository_keyring(table.name))
 
 
 def _get_source_path(repository: _Repository, target: Target) -> str:

@@ -14,7 +14,7 @@ from helpers import workstation
 from helpers.installation_support import KEY
 
 from pvegen import targets
-from pvegen.tables.packages.plan import plan_apt_repositories
+from pvegen.tables.packages.plan import plan_apt_repositories, plan_package_steps
 
 SERVERS = {"PROXMOX-DOWNLOAD": "download.example.org", "PROXMOX-ENTERPRISE": "enterprise.example.org"}
 DEBIAN = [
@@ -84,6 +84,41 @@ def test_apt_accepts_each_generated_repository(target: str, stated: str, wanted:
             fill_placeholders(one["text"], SERVERS), "utf-8"
         )
     assert sorted(list_apt_index_uris(tmp_path)) == [fill_placeholders(one, words) for one in wanted]
+
+
+MIRROR = "http://10.0.0.9/debian"
+SITE = f'[[packages.repository]]\nname = "site"\nurl = "{MIRROR}"\ncomponents = ["site"]\nkey = "own.asc"\n'
+SIGNED_SYSTEM = f'system = "{MIRROR}"\nsystem_key = "own.asc"\n'
+
+
+@pytest.mark.needs("apt-get")
+@pytest.mark.parametrize("target", ["pve-8", "pve-9"])
+@pytest.mark.parametrize(
+    "stated",
+    [
+        f'{SIGNED_SYSTEM}proxmox = "{MIRROR}/"\nproxmox_key = "own.asc"\n',
+        f'system = "{MIRROR}"\nceph = "{MIRROR}"\nceph_key = "own.asc"\n',
+        SIGNED_SYSTEM + SITE,
+        SITE + SITE.replace('"site"', '"other"'),
+    ],
+    ids=["proxmox and system", "one key", "further repository", "two further repositories"],
+)
+def test_repositories_with_one_release_file_name_the_same_key(target: str, stated: str, tmp_path: Path) -> None:
+    shutil.copy(KEY, tmp_path / "own.asc")
+    text = f"{workstation.describe_small_cluster(target=target)}[packages]\n{stated}"
+    view = workstation.load_view_from_text(text, tmp_path)
+    (tmp_path / "sources.list").touch()
+    (tmp_path / "sources.list.d").mkdir()
+    entries = []
+    for step in plan_package_steps(view, targets.load_builtin_target(target), view.nodes[0]):
+        files = [(one["file"], one["text"]) for one in step.values.get("sources", ())]
+        files += [(one["path"], one["text"]) for one in step.values.get("files", ())]
+        entries += [(Path(path).name, text) for path, text in files if "/sources.list.d/" in path]
+    for name, text in entries:
+        (tmp_path / "sources.list.d" / name).write_text(text)
+
+    assert list_apt_index_uris(tmp_path)
+    assert ["/etc/apt/keyrings/pvegen-" in text for _, text in entries] == [True, True]
 
 
 def fill_placeholders(text: str, words: dict[str, str]) -> str:
