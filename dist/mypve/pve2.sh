@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e19415b1ba37b59d692153d8b672efe93164e1c2afa36efd0d11ff2a3fead762'
+digest='057ed899b1c0bb20bb3bf1e6c590b000f98c939764db785bd5ad762e4bf432ef'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5903,7 +5903,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 9ebb96e598a76d797b5efe9a8c03b1abb5ef66d3f22bda4df5df9260c747a46d
+# RUNTIME 0.16.0 etcnet f0633dea15c09de2780557edf4f7e017706f9af3390e4f695992c302b80e7839
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -21820,7 +21820,7 @@ report_planned_stops() {
 # need_time_zone ZONE: requires that the time zone is installed.
 need_time_zone() {
     need --fault "time.zone_known|zone=$1" "time zone $1 is not installed" \
-        "time zone $1 is installed" 'Install the tzdata package.' test -f "/usr/share/zoneinfo/$1"
+        "time zone $1 is installed" 'Install the tzdata package. Debian 13 has old names such as US/Eastern only in tzdata-legacy: use the current name, or install that manually.' test -f "/usr/share/zoneinfo/$1"
 }
 
 # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs. All others are stopped,

@@ -1,7 +1,7 @@
 # need_time_zone ZONE: requires that the time zone is installed.
 need_time_zone() {
     need --fault "time.zone_known|zone=$1" "time zone $1 is not installed" \
-        "time zone $1 is installed" 'Install the tzdata package.' test -f "/usr/share/zoneinfo/$1"
+        "time zone $1 is installed" 'Install the tzdata package. Debian 13 has old names such as US/Eastern only in tzdata-legacy: use the current name, or install that manually.' test -f "/usr/share/zoneinfo/$1"
 }
 
 # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs. All others are stopped,
