@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7bfcf2fd612f3ddb630e275542ad36a95cd6aee4bfcbc4ee650cdb5a75bd7834'
+digest='a64acdd6bbe0f56119f716aca02bf75e5b8c0d00d64f36285273fbc6e11e0454'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3846,7 +3846,7 @@ is_api_port_rejected() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 7f5b28c23b2bc23e9823855cd0f161541e4b7f9ce130d44c137c7543310ea1ce
+# CHAPTER objects 9f9ee16e0fc46511950e60ad3305a6d88c3cca0321565b67044b5bf0ea65a504
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -4666,7 +4666,8 @@ expect_stated_options() {
     esac
     for judged_option in $judged_options; do
         find_stated_value "$judged_option" "$@"
-        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" cluster_values "$thing" "$judged_option"
+        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" \
+            cluster_values "$thing" "$judged_option"
     done
 }
 
@@ -6202,7 +6203,7 @@ activate_sdn_drafts() {
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys b9aa7444a51225979684766eefb50aa079826c8f7f72cf785de42129d23e74f4
+# CHAPTER stated-keys 6dce79f3c825d145b14e8c95c34a735f927dd18aa07023fa91e552ceee1253ea
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -6211,7 +6212,9 @@ expect_stated_key() {
     stated_subject=$1 stated_key=$2 stated_value=$3
     shift 3
     stated_line="$stated_subject ${stated_key##*.}"
-    if [ -z "${unsafe_keys:-}" ]; then unsafe_keys=$line_break$(cat "$(existing "$state_dir/unsafe-keys")")$line_break; fi
+    if [ -z "${unsafe_keys:-}" ]; then
+        unsafe_keys=$line_break$(query_file "$state_dir/unsafe-keys")$line_break
+    fi
     case $unsafe_keys in
         *"$line_break$stated_line$line_break"*) was_unsafe=yes ;;
         *) was_unsafe='' ;;

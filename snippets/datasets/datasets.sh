@@ -22,7 +22,8 @@ want_dataset() {
             *) want_new_dataset "$@" ;;
         esac
         find_stated_value sync "$@"
-        expect_stated_key "zfs/$dataset_name" dataset.sync "$found_stated_value" get_dataset_property "$dataset_name" sync
+        expect_stated_key "zfs/$dataset_name" dataset.sync "$found_stated_value" \
+            get_dataset_property "$dataset_name" sync
     fi
 }
 

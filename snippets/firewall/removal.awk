@@ -13,7 +13,8 @@ function keep_or_remove_section(    fate, i) {
 # Handles a member of an IP set that is described without members. They stay, unless they were described before.
 function keep_or_remove_member(entry,    name) {
     name = format_entry_name(entry)
-    if (!is_recorded("firewall-members", format_section_name(Section)) || is_excepted(name)) return put_line(Text[entry], 0)
+    if (!is_recorded("firewall-members", format_section_name(Section))) return put_line(Text[entry], 0)
+    if (is_excepted(name)) return put_line(Text[entry], 0)
     print "undescribed", name
     if (is_restriction(entry) || may_block_by_ipset(format_section_name(Section))) print "grants", name
     if (IsRemoving) report_change("-", format_entry(entry), 0)

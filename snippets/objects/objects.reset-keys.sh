@@ -101,6 +101,7 @@ expect_stated_options() {
     esac
     for judged_option in $judged_options; do
         find_stated_value "$judged_option" "$@"
-        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" cluster_values "$thing" "$judged_option"
+        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" \
+            cluster_values "$thing" "$judged_option"
     done
 }

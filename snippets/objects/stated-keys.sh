@@ -11,7 +11,9 @@ expect_stated_key() {
     stated_subject=$1 stated_key=$2 stated_value=$3
     shift 3
     stated_line="$stated_subject ${stated_key##*.}"
-    if [ -z "${unsafe_keys:-}" ]; then unsafe_keys=$line_break$(cat "$(existing "$state_dir/unsafe-keys")")$line_break; fi
+    if [ -z "${unsafe_keys:-}" ]; then
+        unsafe_keys=$line_break$(query_file "$state_dir/unsafe-keys")$line_break
+    fi
     case $unsafe_keys in
         *"$line_break$stated_line$line_break"*) was_unsafe=yes ;;
         *) was_unsafe='' ;;

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 7f5b28c23b2bc23e9823855cd0f161541e4b7f9ce130d44c137c7543310ea1ce
+# CHAPTER objects 9f9ee16e0fc46511950e60ad3305a6d88c3cca0321565b67044b5bf0ea65a504
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -820,7 +820,8 @@ expect_stated_options() {
     esac
     for judged_option in $judged_options; do
         find_stated_value "$judged_option" "$@"
-        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" cluster_values "$thing" "$judged_option"
+        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" \
+            cluster_values "$thing" "$judged_option"
     done
 }
 

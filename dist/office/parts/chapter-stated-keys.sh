@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys b9aa7444a51225979684766eefb50aa079826c8f7f72cf785de42129d23e74f4
+# CHAPTER stated-keys 6dce79f3c825d145b14e8c95c34a735f927dd18aa07023fa91e552ceee1253ea
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -10,7 +10,9 @@ expect_stated_key() {
     stated_subject=$1 stated_key=$2 stated_value=$3
     shift 3
     stated_line="$stated_subject ${stated_key##*.}"
-    if [ -z "${unsafe_keys:-}" ]; then unsafe_keys=$line_break$(cat "$(existing "$state_dir/unsafe-keys")")$line_break; fi
+    if [ -z "${unsafe_keys:-}" ]; then
+        unsafe_keys=$line_break$(query_file "$state_dir/unsafe-keys")$line_break
+    fi
     case $unsafe_keys in
         *"$line_break$stated_line$line_break"*) was_unsafe=yes ;;
         *) was_unsafe='' ;;

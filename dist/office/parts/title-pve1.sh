@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='deb105c4ad4f2f8d5a937c39c3befd38f0ccadff40b1ededb2c1511dbdd5d9cf'
+digest='356a8b356759d722701dcef7c3036c28baea38186c348c9251330b70796ab91a'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
