@@ -21,7 +21,8 @@ step_root_keys() {
     # Reports the open sessions of removed keys.
     want_no_revoked_root_keys "$(list_excepted_root_keys '*')" ''
 {% else %}
-    # Removes the formerly described keys that have returned{{ ", and these imported ones" | sh if deleted_imports }}. Only apply --plan does it. Irreversible.
+    # Removes the revoked keys that have returned, and the imported ones in the last argument, unless a pattern excepts
+    # them. Only apply --plan does it. Irreversible.
     want_no_revoked_root_keys {% if exceptions %}"$(list_excepted_root_keys{% for pattern in exceptions %} {{ pattern | string }}{% endfor %})"{% else %}''{% endif %} {{ deleted_imports | join(" ") | string }}
 {% endif %}
 {% if ssh_keys or is_exclusive or deleted_imports %}
