@@ -76,14 +76,14 @@ list_data_lost_by_join() {
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg \
         ! -name token.cfg ! -name tfa.cfg ! -name domains.cfg ')'
     # Deleting a user or a realm leaves these files with their defaults. Their other lines may be secret.
-    grep -s -l -v -x -F -e '{}' priv/tfa.cfg
-    grep -s -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
+    [ ! -e priv/tfa.cfg ] || run_query grep -l -v -x -F -e '{}' priv/tfa.cfg
+    [ ! -e domains.cfg ] || run_query grep -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
-    grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
-    [ ! -e storage.cfg ] || awk "$awk_sections"'
+    [ ! -e datacenter.cfg ] || run_query grep -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
+    [ ! -e storage.cfg ] || run_query awk "$awk_sections"'
         Key == "" && SectionId !~ /^local(-lvm|-zfs|-btrfs)?$/ { print FILENAME ":" $0 }' storage.cfg
-    [ ! -e user.cfg ] || awk "$awk_users"'!/^user:root@pam:/ { print FILENAME ":" $0 }' user.cfg
-    grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
+    [ ! -e user.cfg ] || run_query awk "$awk_users"'!/^user:root@pam:/ { print FILENAME ":" $0 }' user.cfg
+    [ ! -e vzdump.cron ] || run_query grep -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
 # need_member: requires that this node may join through the member, once this node has its described address.

@@ -72,9 +72,9 @@ reconcile_thing() {
     thing_before=''
     until thing_is "$@"; do
         if [ -n "$other_is" ]; then
-            # The script that manages the object has already reported this as a failed requirement. On the other
-            # nodes, is_made_here succeeds only in verify.
-            if [ -z "$makes" ] && is_made_here; then
+            # The script that manages the object has reported this as a failed requirement, unless its apply has only
+            # now started pve-cluster. On the other nodes, is_made_here succeeds only in verify.
+            if { [ -z "$makes" ] || is_applying; } && is_made_here; then
                 failed {{ fault("thing.other", thing=v("$thing"), found=v("$other_is")) }}
             fi
             return 0

@@ -84,8 +84,8 @@ def _extend_path(script: Path, folder: Path) -> None:
     script.write_text(script.read_text("utf-8").replace("PATH=", f"PATH={folder}/sweep:", 1), "utf-8")
 
 
-def _describe_node_script(box: Sandbox, text: str, *words: str, stdin: str = "") -> Subject:
-    script = support.build(text)["pve1"]
+def _describe_node_script(box: Sandbox, text: str, *words: str, node: str = "pve1", stdin: str = "") -> Subject:
+    script = support.build(text)[node]
     box.put(support.PLACE, script)
     path = "/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR"
     support.edit(box, (path, f"{_SANDBOX_FOLDER}:{path}"))
@@ -139,6 +139,16 @@ def start_secret(_folder: Path) -> Iterator[Subject]:
 def _set_secrets(box: Sandbox) -> None:
     for name in ("realm/staff", "user/anna@pve"):
         support.run(box, "secret", name, "--password-fd", "0", stdin=f"{SECRET}\n").expect(0)
+
+
+@contextmanager
+def start_join_with_own_user(_folder: Path) -> Iterator[Subject]:
+    """The join would discard the node's user."""
+    with Nodes(describe_plain_nodes("pve-9", 2), ["pve2"]) as nodes:
+        box = nodes["pve2"]
+        box.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.252 pve2.example.org pve2\n")
+        box.run("systemctl start pve-cluster && echo 'user:anna@pve:1:0::::::' >>/etc/pve/user.cfg").check()
+        yield _describe_node_script(box, nodes.text, "check", "--only", "join", node="pve2")
 
 
 @contextmanager
@@ -301,6 +311,7 @@ SCENARIOS = {
     "verify": Scenario(start_verify, 0, "TAP", sample=4),
     "cluster-verify": Scenario(start_cluster_verify, 0, "realm/staff", sample=2),
     "secret": Scenario(start_secret, 0, "user/anna@pve", sample=1),
+    "join-data": Scenario(start_join_with_own_user, 78, "user:anna@pve", sample=2),
     "disks-guest": Scenario(start_pool_on_guest_disk, 78, "scsi1 of VM 100", _FORMATTING),
     "disks-volumes": Scenario(start_pool_on_volumes, 78, "shared/vm-101-disk-0", _FORMATTING),
     "change-isolated": Scenario(start_removal_of_isolated_node, 78, "must be done first", ("pvecm delnode *",)),

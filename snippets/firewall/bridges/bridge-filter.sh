@@ -56,7 +56,10 @@ warn_of_bridge_verdicts() {
     unread_nodes=$(select_bridge_verdicts unread "$1")
     if [ -n "$unclear_chains" ]; then note_warning {{ m("bridges.unclear", chains=v("$unclear_chains")) }}; fi
     case $unclear_chains in *': NAT for '*) note_warning {{ m("bridges.zone_do") }} ;; esac
-    if [ -n "$unread_nodes" ]; then note_warning {{ m("bridges.unread", nodes=v("$unread_nodes")) }}; fi
+    if [ -n "$unread_nodes" ]; then
+        note_warning {{ m("bridges.unread", nodes=v("$unread_nodes")) }}
+        note_failed_queries
+    fi
 }
 
 # select_bridge_verdicts PATTERN VERDICTS: prints the subjects of the matching verdicts, on one line.
@@ -70,8 +73,8 @@ judge_guest_bridges() {
     {
         echo '@ guests'
         list_guest_nics "$1"
-        query_bridges "$1"
-    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_addresses$awk_bridge_filter" ||
+        try_query query_bridges "$1"
+    } | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_addresses$awk_bridge_filter" ||
         echo "unread $1"
 }
 
@@ -109,7 +112,7 @@ query_bridges() {
 print_bridge_query() {
     cat <<'END'
 has() { command -v "$1" >/dev/null; }
-part() { printf '\n@ %s\n' "$1"; shift; "$@" || printf '\n@ failure\n'; }
+part() { printf '\n@ %s\n' "$1"; shift; "$@" || { status=$?; printf '\n@ failure\n'; }; }
 part links ip -d -o link show
 part addresses ip -o address show scope global
 echo '@ routing'
@@ -127,5 +130,6 @@ done
 if has nft; then part nft nft list ruleset; fi
 if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then echo '@ proxmox-firewall'; fi
 echo '@ end'
+exit "${status:-0}"
 END
 }
