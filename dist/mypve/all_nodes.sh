@@ -774,6 +774,7 @@ outside_nodes='' joining_nodes=''
     # Keys are printed with underscores, which Ceph treats like spaces and hyphens.
     read_ceph_conf() {
         [ -r /etc/pve/ceph.conf ] || return 0
+        # shellcheck disable=SC2016 # awk text
         run_query awk '\''
             { sub(/#.*/, ""); $1 = $1 }
             /^\[/ {
@@ -4134,6 +4135,7 @@ list_ceph_monitors() {
 # Keys are printed with underscores, which Ceph treats like spaces and hyphens.
 read_ceph_conf() {
     [ -r /etc/pve/ceph.conf ] || return 0
+    # shellcheck disable=SC2016 # awk text
     run_query awk '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ {
@@ -4486,6 +4488,7 @@ read_removed_access() {
 # spaces.
 print_section() {
     [ -f "/etc/pve/$1" ] || return 0
+    # shellcheck disable=SC2016 # awk text
     run_query awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a64acdd6bbe0f56119f716aca02bf75e5b8c0d00d64f36285273fbc6e11e0454'
+digest='9931c188e14f37ed2627150d72eee73efc4d8ee234f2b880281debbd4a0e2dcc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -944,14 +944,14 @@ carries_dead_corosync_link() {
 # That node is the $maker. $makes is "yes" if this run applies the step; other runs only compare. $described collects
 # the names of the step's objects. The current object is $thing, and $thing_lacks is its diff. After change_thing,
 # $thing_ran is the command as text, and $thing_had the diff before it.
-# CHAPTER cluster 616dbb1556d87698d96bdd7c68ffa0881ed26f258584bf47bfeda0fd34043bec
+# CHAPTER cluster 42f01c9e038343097f5696bb7b29f5eb616254baeae39cc02e32185878aed6c2
 
 built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
 built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
-    if [ -z "$(find /etc/pve/local -prune -type l -perm -200 2>/dev/null)" ]; then
+    if ! pmxcfs_is_up || [ -z "$(run_query find /etc/pve/local -prune -perm -200)" ]; then
         stop 'cannot write to /etc/pve: the cluster has no quorum' 'No change was attempted. Start the missing nodes (pvecm status), then run apply again.'
     fi
 }
@@ -3530,7 +3530,7 @@ answers_ping() {
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership 1e65dceae4559be09670e0759781ac7b19ffe12c4a0f03a2c2e166d8a9eca649
+# CHAPTER membership 9956185a89f57fe76ba3b68a74aca534a1d0922983c13ec2e0103d17a8c35013
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -3697,7 +3697,7 @@ shows_own_certificate() {
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
-    tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
+    query_file "$certificate" | tr -d '\r\n' | grep -F -e "$certificate_there" >/dev/null
 }
 
 # call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
@@ -3846,7 +3846,7 @@ is_api_port_rejected() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 9f9ee16e0fc46511950e60ad3305a6d88c3cca0321565b67044b5bf0ea65a504
+# CHAPTER objects e3854216c1d3ca0cd4f55b5af8f06b7317b98c3bb1b7d55561c1ee25880de1c4
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -3977,9 +3977,9 @@ reconcile_thing() {
     thing_before=''
     until thing_is "$@"; do
         if [ -n "$other_is" ]; then
-            # The script that manages the object has already reported this as a failed requirement. On the other
-            # nodes, is_made_here succeeds only in verify.
-            if [ -z "$makes" ] && is_made_here; then
+            # The script that manages the object has reported this as a failed requirement, unless its apply has only
+            # now started pve-cluster. On the other nodes, is_made_here succeeds only in verify.
+            if { [ -z "$makes" ] || is_applying; } && is_made_here; then
                 failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is"
             fi
             return 0
@@ -7765,12 +7765,13 @@ read_sections() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_cron_jobs d8df62b73c2537245f76536457ce890367803204593b7817010223b53bfaf751
+# CHAPTER shared-list_cron_jobs 6a4e27d34bb8234766c86247cbc8fe62d32136748cb1355facfc70b9aab4f011
 
 # list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
 # "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
 list_cron_jobs() {
     [ -e /etc/pve/vzdump.cron ] || return 0
+    # shellcheck disable=SC2016 # perl text
     run_query perl -ne '
         my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
         printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
@@ -7862,7 +7863,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet f0633dea15c09de2780557edf4f7e017706f9af3390e4f695992c302b80e7839
+# RUNTIME 0.16.0 etcnet aa85840222b79c3dc8a0b064563435399400223ea238b27fb6fcd996838c6f82
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -26535,6 +26536,7 @@ read_section_files() {
 # spaces.
 print_section() {
     [ -f "/etc/pve/$1" ] || return 0
+    # shellcheck disable=SC2016 # awk text
     run_query awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='057ed899b1c0bb20bb3bf1e6c590b000f98c939764db785bd5ad762e4bf432ef'
+digest='94192d69fb54bb15f30b053e869843a88cb6e17ad8c352a09e7d8fbdc26ea35f'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -774,7 +774,7 @@ print_backup_failure() {
 # A verdict is a line "KIND NODE: CHAIN: BRIDGES". The chain "cuts" the traffic once bridge filtering is on, "drops" it
 # already, or is "unclear". The CHAIN "NAT for ..." stands for NAT rules that would no longer apply to the guests.
 # The line "unread NODE" means that the node's rules could not be read.
-# CHAPTER bridge-filter a54fd56fa01250feb6b614b2246d5bc2da830a6a7ed5e3c677145ced6419e120
+# CHAPTER bridge-filter a6ab41bc1712dcbda2facc9a135325f2868297ea278bd199a302cdce9a5225da
 
 # shellcheck disable=SC2016 # awk text
 awk_bridge_filter='
@@ -1283,7 +1283,10 @@ warn_of_bridge_verdicts() {
     unread_nodes=$(select_bridge_verdicts unread "$1")
     if [ -n "$unclear_chains" ]; then note_warning "with bridge filtering, foreign FORWARD or NAT rules may cut off guests on these bridges: $unclear_chains"; fi
     case $unclear_chains in *': NAT for '*) note_warning 'NAT needs its own conntrack zone for NICs with firewall=1. Add this rule on the listed node, and make it persistent: iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1. For IPv6, use ip6tables.' ;; esac
-    if [ -n "$unread_nodes" ]; then note_warning "cannot read the FORWARD rules of these nodes, so test the network of their guests: $unread_nodes"; fi
+    if [ -n "$unread_nodes" ]; then
+        note_warning "cannot read the FORWARD rules of these nodes, so test the network of their guests: $unread_nodes"
+        note_failed_queries
+    fi
 }
 
 # select_bridge_verdicts PATTERN VERDICTS: prints the subjects of the matching verdicts, on one line.
@@ -1297,8 +1300,8 @@ judge_guest_bridges() {
     {
         echo '@ guests'
         list_guest_nics "$1"
-        query_bridges "$1"
-    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_addresses$awk_bridge_filter" ||
+        try_query query_bridges "$1"
+    } | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_addresses$awk_bridge_filter" ||
         echo "unread $1"
 }
 
@@ -1334,7 +1337,7 @@ query_bridges() {
 print_bridge_query() {
     cat <<'END'
 has() { command -v "$1" >/dev/null; }
-part() { printf '\n@ %s\n' "$1"; shift; "$@" || printf '\n@ failure\n'; }
+part() { printf '\n@ %s\n' "$1"; shift; "$@" || { status=$?; printf '\n@ failure\n'; }; }
 part links ip -d -o link show
 part addresses ip -o address show scope global
 echo '@ routing'
@@ -1352,6 +1355,7 @@ done
 if has nft; then part nft nft list ruleset; fi
 if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then echo '@ proxmox-firewall'; fi
 echo '@ end'
+exit "${status:-0}"
 END
 }
 
@@ -2132,7 +2136,7 @@ format_pvesm_add() {
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining 4e66a767219af8f8074be7ab94655b40fca49949e87e7b29deb1712eea51bff5
+# CHAPTER joining b93e6897ae0cb96c0844f7e2f1cb8ec226077e4840fd8c8c8edbede0cb60f862
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -2200,14 +2204,16 @@ list_data_lost_by_join() {
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg \
         ! -name token.cfg ! -name tfa.cfg ! -name domains.cfg ')'
     # Deleting a user or a realm leaves these files with their defaults. Their other lines may be secret.
-    grep -s -l -v -x -F -e '{}' priv/tfa.cfg
-    grep -s -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
+    [ ! -e priv/tfa.cfg ] || run_query grep -l -v -x -F -e '{}' priv/tfa.cfg
+    [ ! -e domains.cfg ] || run_query grep -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
-    grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
-    [ ! -e storage.cfg ] || awk "$awk_sections"'
+    [ ! -e datacenter.cfg ] || run_query grep -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
+    # shellcheck disable=SC2016 # awk text
+    [ ! -e storage.cfg ] || run_query awk "$awk_sections"'
         Key == "" && SectionId !~ /^local(-lvm|-zfs|-btrfs)?$/ { print FILENAME ":" $0 }' storage.cfg
-    [ ! -e user.cfg ] || awk "$awk_users"'!/^user:root@pam:/ { print FILENAME ":" $0 }' user.cfg
-    grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
+    # shellcheck disable=SC2016 # awk text
+    [ ! -e user.cfg ] || run_query awk "$awk_users"'!/^user:root@pam:/ { print FILENAME ":" $0 }' user.cfg
+    [ ! -e vzdump.cron ] || run_query grep -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
 # need_member: requires that this node may join through the member, once this node has its described address.
@@ -3292,7 +3298,7 @@ answers_ping() {
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership 1e65dceae4559be09670e0759781ac7b19ffe12c4a0f03a2c2e166d8a9eca649
+# CHAPTER membership 9956185a89f57fe76ba3b68a74aca534a1d0922983c13ec2e0103d17a8c35013
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -3459,7 +3465,7 @@ shows_own_certificate() {
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
-    tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
+    query_file "$certificate" | tr -d '\r\n' | grep -F -e "$certificate_there" >/dev/null
 }
 
 # call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
@@ -5806,12 +5812,13 @@ read_sections() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_cron_jobs d8df62b73c2537245f76536457ce890367803204593b7817010223b53bfaf751
+# CHAPTER shared-list_cron_jobs 6a4e27d34bb8234766c86247cbc8fe62d32136748cb1355facfc70b9aab4f011
 
 # list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
 # "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
 list_cron_jobs() {
     [ -e /etc/pve/vzdump.cron ] || return 0
+    # shellcheck disable=SC2016 # perl text
     run_query perl -ne '
         my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
         printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
@@ -5903,7 +5910,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet f0633dea15c09de2780557edf4f7e017706f9af3390e4f695992c302b80e7839
+# RUNTIME 0.16.0 etcnet aa85840222b79c3dc8a0b064563435399400223ea238b27fb6fcd996838c6f82
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -24576,6 +24583,7 @@ read_section_files() {
 # spaces.
 print_section() {
     [ -f "/etc/pve/$1" ] || return 0
+    # shellcheck disable=SC2016 # awk text
     run_query awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }

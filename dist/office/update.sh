@@ -5180,6 +5180,7 @@ list_ceph_monitors() {
 # Keys are printed with underscores, which Ceph treats like spaces and hyphens.
 read_ceph_conf() {
     [ -r /etc/pve/ceph.conf ] || return 0
+    # shellcheck disable=SC2016 # awk text
     run_query awk '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ {

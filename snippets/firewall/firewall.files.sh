@@ -115,6 +115,7 @@ print_firewall_files() {
         if [ "$1" = merged ]; then
             list_firewall_records "text $printed_file" | sed 's/^/>/'
         else
+            # shellcheck disable=SC2016 # awk text
             run_query awk '{ print ">" $0 }' "$(existing "/etc/pve/$(get_firewall_path "$printed_file")")" || return 1
         fi
     done

@@ -28,7 +28,9 @@ keeps_needed_ports_open() {
 list_needed_ports() {
     list_sshd_ports | sed 's/^/*:/'
     for acme_node in $1; do printf '%s:80\n' "$acme_node"; done
-    grep -s -e '^acme:.*domains=' -e '^acmedomain[0-9]*:' /dev/null /etc/pve/nodes/*/config |
+    for node_config in /etc/pve/nodes/*/config; do
+        [ ! -e "$node_config" ] || run_query grep -H -e '^acme:.*domains=' -e '^acmedomain[0-9]*:' "$node_config"
+    done |
         sed -n 's/plugin=standalone//; /plugin=/d; s|^/etc/pve/nodes/\([^/]*\)/.*|\1:80|p'
 }
 

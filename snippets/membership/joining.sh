@@ -80,8 +80,10 @@ list_data_lost_by_join() {
     [ ! -e domains.cfg ] || run_query grep -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     [ ! -e datacenter.cfg ] || run_query grep -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
+    # shellcheck disable=SC2016 # awk text
     [ ! -e storage.cfg ] || run_query awk "$awk_sections"'
         Key == "" && SectionId !~ /^local(-lvm|-zfs|-btrfs)?$/ { print FILENAME ":" $0 }' storage.cfg
+    # shellcheck disable=SC2016 # awk text
     [ ! -e user.cfg ] || run_query awk "$awk_users"'!/^user:root@pam:/ { print FILENAME ":" $0 }' user.cfg
     [ ! -e vzdump.cron ] || run_query grep -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }

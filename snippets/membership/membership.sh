@@ -166,7 +166,7 @@ shows_own_certificate() {
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
-    tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
+    query_file "$certificate" | tr -d '\r\n' | grep -F -e "$certificate_there" >/dev/null
 }
 
 # call_keys: prints this node's public keys, as lines for its [[node]] table in the description.

@@ -11,7 +11,7 @@ built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/p
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
-    if [ -z "$(find /etc/pve/local -prune -type l -perm -200 2>/dev/null)" ]; then
+    if ! pmxcfs_is_up || [ -z "$(run_query find /etc/pve/local -prune -perm -200)" ]; then
         stop {{ m("thing.no_quorum") }} {{ m("thing.no_quorum_do") }}
     fi
 }

@@ -4,6 +4,7 @@
 # Keys are printed with underscores, which Ceph treats like spaces and hyphens.
 read_ceph_conf() {
     [ -r /etc/pve/ceph.conf ] || return 0
+    # shellcheck disable=SC2016 # awk text
     run_query awk '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ {

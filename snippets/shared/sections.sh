@@ -50,6 +50,7 @@ read_section_files() {
 # "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
 list_cron_jobs() {
     [ -e /etc/pve/vzdump.cron ] || return 0
+    # shellcheck disable=SC2016 # perl text
     run_query perl -ne '
         my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
         printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
@@ -65,6 +66,7 @@ list_cron_jobs() {
 # spaces.
 print_section() {
     [ -f "/etc/pve/$1" ] || return 0
+    # shellcheck disable=SC2016 # awk text
     run_query awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }

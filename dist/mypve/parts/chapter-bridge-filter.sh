@@ -4,7 +4,7 @@
 # A verdict is a line "KIND NODE: CHAIN: BRIDGES". The chain "cuts" the traffic once bridge filtering is on, "drops" it
 # already, or is "unclear". The CHAIN "NAT for ..." stands for NAT rules that would no longer apply to the guests.
 # The line "unread NODE" means that the node's rules could not be read.
-# CHAPTER bridge-filter a54fd56fa01250feb6b614b2246d5bc2da830a6a7ed5e3c677145ced6419e120
+# CHAPTER bridge-filter a6ab41bc1712dcbda2facc9a135325f2868297ea278bd199a302cdce9a5225da
 
 # shellcheck disable=SC2016 # awk text
 awk_bridge_filter='
@@ -513,7 +513,10 @@ warn_of_bridge_verdicts() {
     unread_nodes=$(select_bridge_verdicts unread "$1")
     if [ -n "$unclear_chains" ]; then note_warning "with bridge filtering, foreign FORWARD or NAT rules may cut off guests on these bridges: $unclear_chains"; fi
     case $unclear_chains in *': NAT for '*) note_warning 'NAT needs its own conntrack zone for NICs with firewall=1. Add this rule on the listed node, and make it persistent: iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1. For IPv6, use ip6tables.' ;; esac
-    if [ -n "$unread_nodes" ]; then note_warning "cannot read the FORWARD rules of these nodes, so test the network of their guests: $unread_nodes"; fi
+    if [ -n "$unread_nodes" ]; then
+        note_warning "cannot read the FORWARD rules of these nodes, so test the network of their guests: $unread_nodes"
+        note_failed_queries
+    fi
 }
 
 # select_bridge_verdicts PATTERN VERDICTS: prints the subjects of the matching verdicts, on one line.
@@ -527,8 +530,8 @@ judge_guest_bridges() {
     {
         echo '@ guests'
         list_guest_nics "$1"
-        query_bridges "$1"
-    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_addresses$awk_bridge_filter" ||
+        try_query query_bridges "$1"
+    } | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_addresses$awk_bridge_filter" ||
         echo "unread $1"
 }
 
@@ -564,7 +567,7 @@ query_bridges() {
 print_bridge_query() {
     cat <<'END'
 has() { command -v "$1" >/dev/null; }
-part() { printf '\n@ %s\n' "$1"; shift; "$@" || printf '\n@ failure\n'; }
+part() { printf '\n@ %s\n' "$1"; shift; "$@" || { status=$?; printf '\n@ failure\n'; }; }
 part links ip -d -o link show
 part addresses ip -o address show scope global
 echo '@ routing'
@@ -582,6 +585,7 @@ done
 if has nft; then part nft nft list ruleset; fi
 if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then echo '@ proxmox-firewall'; fi
 echo '@ end'
+exit "${status:-0}"
 END
 }
 

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 9f9ee16e0fc46511950e60ad3305a6d88c3cca0321565b67044b5bf0ea65a504
+# CHAPTER objects e3854216c1d3ca0cd4f55b5af8f06b7317b98c3bb1b7d55561c1ee25880de1c4
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -131,9 +131,9 @@ reconcile_thing() {
     thing_before=''
     until thing_is "$@"; do
         if [ -n "$other_is" ]; then
-            # The script that manages the object has already reported this as a failed requirement. On the other
-            # nodes, is_made_here succeeds only in verify.
-            if [ -z "$makes" ] && is_made_here; then
+            # The script that manages the object has reported this as a failed requirement, unless its apply has only
+            # now started pve-cluster. On the other nodes, is_made_here succeeds only in verify.
+            if { [ -z "$makes" ] || is_applying; } && is_made_here; then
                 failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is"
             fi
             return 0

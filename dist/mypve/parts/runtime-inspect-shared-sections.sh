@@ -41,6 +41,7 @@ read_section_files() {
 # spaces.
 print_section() {
     [ -f "/etc/pve/$1" ] || return 0
+    # shellcheck disable=SC2016 # awk text
     run_query awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }

@@ -4,14 +4,14 @@
 # That node is the $maker. $makes is "yes" if this run applies the step; other runs only compare. $described collects
 # the names of the step's objects. The current object is $thing, and $thing_lacks is its diff. After change_thing,
 # $thing_ran is the command as text, and $thing_had the diff before it.
-# CHAPTER cluster 616dbb1556d87698d96bdd7c68ffa0881ed26f258584bf47bfeda0fd34043bec
+# CHAPTER cluster 42f01c9e038343097f5696bb7b29f5eb616254baeae39cc02e32185878aed6c2
 
 built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
 built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
-    if [ -z "$(find /etc/pve/local -prune -type l -perm -200 2>/dev/null)" ]; then
+    if ! pmxcfs_is_up || [ -z "$(run_query find /etc/pve/local -prune -perm -200)" ]; then
         stop 'cannot write to /etc/pve: the cluster has no quorum' 'No change was attempted. Start the missing nodes (pvecm status), then run apply again.'
     fi
 }

@@ -9,7 +9,7 @@
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining 4e66a767219af8f8074be7ab94655b40fca49949e87e7b29deb1712eea51bff5
+# CHAPTER joining b93e6897ae0cb96c0844f7e2f1cb8ec226077e4840fd8c8c8edbede0cb60f862
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -77,14 +77,16 @@ list_data_lost_by_join() {
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg \
         ! -name token.cfg ! -name tfa.cfg ! -name domains.cfg ')'
     # Deleting a user or a realm leaves these files with their defaults. Their other lines may be secret.
-    grep -s -l -v -x -F -e '{}' priv/tfa.cfg
-    grep -s -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
+    [ ! -e priv/tfa.cfg ] || run_query grep -l -v -x -F -e '{}' priv/tfa.cfg
+    [ ! -e domains.cfg ] || run_query grep -l -v -x -E -e 'pam: pam|pve: pve|[[:blank:]]*(comment .*)?' domains.cfg
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
-    grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
-    [ ! -e storage.cfg ] || awk "$awk_sections"'
+    [ ! -e datacenter.cfg ] || run_query grep -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
+    # shellcheck disable=SC2016 # awk text
+    [ ! -e storage.cfg ] || run_query awk "$awk_sections"'
         Key == "" && SectionId !~ /^local(-lvm|-zfs|-btrfs)?$/ { print FILENAME ":" $0 }' storage.cfg
-    [ ! -e user.cfg ] || awk "$awk_users"'!/^user:root@pam:/ { print FILENAME ":" $0 }' user.cfg
-    grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
+    # shellcheck disable=SC2016 # awk text
+    [ ! -e user.cfg ] || run_query awk "$awk_users"'!/^user:root@pam:/ { print FILENAME ":" $0 }' user.cfg
+    [ ! -e vzdump.cron ] || run_query grep -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
 # need_member: requires that this node may join through the member, once this node has its described address.

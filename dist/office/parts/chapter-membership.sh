@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership 1e65dceae4559be09670e0759781ac7b19ffe12c4a0f03a2c2e166d8a9eca649
+# CHAPTER membership 9956185a89f57fe76ba3b68a74aca534a1d0922983c13ec2e0103d17a8c35013
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -168,7 +168,7 @@ shows_own_certificate() {
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
-    tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
+    query_file "$certificate" | tr -d '\r\n' | grep -F -e "$certificate_there" >/dev/null
 }
 
 # call_keys: prints this node's public keys, as lines for its [[node]] table in the description.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='356a8b356759d722701dcef7c3036c28baea38186c348c9251330b70796ab91a'
+digest='a037af3f388ac7c82921c169f5b4d1f031e9f3ce4a7316ddd8567f9ea1e5e8c5'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -61,7 +61,7 @@ def test_a_storage_stays_while_a_guest_configuration_cannot_be_read(tmp_path: Pa
     # Unlike a file without permissions, a directory is also unreadable for root.
     (unreadable := pve.pve / "nodes/pve2/qemu-server/100.conf").mkdir()
     status, output = pve.call("pve1", REMOVE_STORAGE)
-    assert status == 78 and "The configurations of the guests cannot be read." in output
+    assert status == 78 and "100.conf: Is a directory" in output
     assert (pve.pve / "storage.cfg").read_text() == "dir: local-zfs\n"
     unreadable.rmdir()
     assert pve.call("pve1", REMOVE_STORAGE)[0] == 0 and (pve.pve / "storage.cfg").read_text() == ""

@@ -111,6 +111,9 @@ def test_removing_a_dead_node_of_two_requires_it_to_be_off_and_recovers_its_gues
     (tmp_path / "keys").write_text("10.0.0.2 ssh-rsa AAAAold\n")
     assert pve.get_due_step() == "3 pve2"
     (tmp_path / "answers").write_text("")
+    # A firewall may drop the ping.
+    assert pve.get_due_step() == "3 pve2"
+    (tmp_path / "keys").write_text("")
     status, out = pve.call("pve1", "4")
     assert (
         status == 78
