@@ -76,8 +76,7 @@ step_{{ function | sh }}() {
 {% elif file.has_lines -%}
     want_host_lines {{ file.path }} {{ file.function | sh }}
 {% else -%}
-    want_host_file {{ file.path }} {{ file.function | sh }} \
-        {{ [file.sha256] + file.attributes }}
+    want_host_file {{ file.path }} {{ file.function | sh }}{% if file.attributes %} {{ file.attributes }}{% endif +%}
 {% if function == "apt_files" %}
     remember_apt_file {{ file.path }} {{ file.function | sh }}
 {% endif %}

@@ -6,9 +6,11 @@
 {!# remember_candidate and the provide functions record a future state for later tests. $state_dir/paths has a line
     "STEP SERVICE SHA-256 PATH" for each path that we have written. #!}
 
-# want_host_file PATH FUNCTION SHA-256 [MODE [OWNER]]: ensures that the file has the content that FUNCTION prints.
+# want_host_file PATH FUNCTION [MODE [OWNER]]: ensures that the file has the content that FUNCTION prints.
 want_host_file() {
-    set -- "$1" "$2" "$3" "${4:-}" "${5:-}"
+    # If the function fails, no file has this checksum, and write_host_file refuses what it prints.
+    content_sum=$({ "$2" || echo "$2 has failed in $$"; } | sha256sum)
+    set -- "$1" "$2" "${content_sum%% *}" "${3:-}" "${4:-}"
     is_host_file_to_write "$@" || return 0
     if [ "$phase" = need ]; then
         remember_candidate "$1" "$2"

@@ -1,5 +1,5 @@
 step_{{ function | sh }}() {
-    name_site_script {{ script }} {{ sha256 }}
+    name_site_script {{ script }}
 {% if precedes_services %}
     early_site_step=$step
 {% endif %}

@@ -51,6 +51,8 @@ def mock_output(function: str, text: str) -> str:
 def read_chapters(*names: str, manager: str = "etcnet") -> str:
     """Return the function definitions of these chapters, and of the shared readers that they call."""
     chapters = workstation.get_renderer().get_runtime(manager).chapters
+    if not {"ceph", "datasets", "host-files", "objects"}.isdisjoint(names):
+        names += ("stated-keys",)  # they call it for each entry
     text = "".join(chapter.text for chapter in chapters if chapter.name in names)
     return text + link_library(text)
 

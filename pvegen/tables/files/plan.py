@@ -6,7 +6,6 @@ applied entry in its "store", so that a later script can undo the entries that w
 
 from __future__ import annotations
 
-import hashlib
 import re
 from typing import Any
 
@@ -182,7 +181,6 @@ def _plan_content(file: File, values: dict[str, str], identifier: str) -> dict[s
             data += b"\n"
     return encode_content(data)._asdict() | {
         "function": f"print_{'lines' if file.lines else 'content'}_{identifier}",
-        "sha256": hashlib.sha256(data).hexdigest(),
         "has_lines": bool(file.lines),
     }
 

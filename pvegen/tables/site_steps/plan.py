@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
-
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.script import Step
@@ -24,7 +22,6 @@ def _plan_site_step(step: SiteStep) -> Step:
     values = {
         "function": SHELL_PREFIX + step.name.replace("-", "_"),
         "script": step.script.path,
-        "sha256": hashlib.sha256(code.encode()).hexdigest(),
         "code": code,
         "position": step.position,
         "precedes_services": step.position in ("before file", "after file", "before service"),

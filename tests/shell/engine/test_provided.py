@@ -72,7 +72,7 @@ def test_only_a_new_account_may_own_a_file_before_it_exists() -> None:
 
 def test_a_unit_is_expected_from_its_described_file_or_from_any_package() -> None:
     questions = "answer is_unit_expected /etc/systemd/system/a.service; answer is_unit_expected ''\n"
-    described = "has_checksum() { :; }; has_attributes() { :; }; want_host_file /etc/systemd/system/a.service f 0\n"
+    described = "has_checksum() { :; }; has_attributes() { :; }; want_host_file /etc/systemd/system/a.service true\n"
     commands = questions + described + questions + "provide package vim\n" + questions
     assert run(commands, "units", "host-files") == ["no", "no", "yes", "no", "yes", "yes"]
 

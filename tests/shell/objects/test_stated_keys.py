@@ -24,7 +24,7 @@ OPTIONS = [(prefix, option) for prefix, options in list_judged_options().items()
 
 def run(folder: Path, call: str, commands: str) -> list[str]:
     """Returns the IDs of the reported faults."""
-    chapters = read_chapters("objects", "host-files", "stated-keys")
+    chapters = read_chapters("objects", "host-files")
     return run_runtime(f"{chapters}{SETUP}state_dir={folder} call={call}\n{commands}").split()
 
 

@@ -65,6 +65,20 @@ def test_five_changes_merge_without_a_new_build(repository: Repository) -> None:
     assert repository.run("git log --oneline -- dist/office/parts/VERSION").count("\n") == 1
 
 
+def test_edits_of_distant_lines_of_a_file_or_a_step_merge(repository: Repository) -> None:
+    for name in ("site.conf", "site.sh"):
+        repository.run(f"seq -f '# line %g' 30 >{name}")
+    repository.run("echo need_packages dpkg >>site.sh")
+    tables = '[[file]]\npath = "/etc/site.conf"\nsource = "site.conf"\n[[step]]\nname = "site"\nscript = "site.sh"'
+    commit_on_branch(repository, "sources", "# More tables", tables)
+    for line in (2, 27):
+        repository.run(f"git switch -q -c line{line} sources && sed -i '{line}s/$/ edited/' site.conf site.sh")
+        repository.pvegen(*BUILD)
+        repository.commit()
+    repository.run("git merge --no-edit line2 && git clean -qfdx")
+    repository.pvegen(*CHECK)
+
+
 def test_a_new_node_is_stale_after_another_merge(repository: Repository) -> None:
     commit_on_branch(repository, "zone", *CHANGES["zone"])
     commit_on_branch(repository, "node", *NEW_NODE)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 
 import pytest
@@ -10,6 +9,7 @@ from helpers.workstation import describe_small_cluster
 
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import LoadResult, load_description_text
+from pvegen.tables.files.content import encode_content
 from pvegen.targets import load_builtin_target
 
 JOB = "0 3 * * * root true\n"
@@ -130,4 +130,4 @@ def test_only_cron_and_sudo_get_a_missing_final_newline(path: str, content: str,
     assert loaded.view is not None and not loaded.diagnostics
     script, *_ = plan_node_scripts(loaded.view, load_builtin_target("pve-9"))
     (step,) = [step for step in script.steps if step.name == "files"]
-    assert step.values["files"][0]["sha256"] == hashlib.sha256(written.encode()).hexdigest()
+    assert step.values["files"][0]["text"] == encode_content(written.encode()).text
