@@ -17,6 +17,8 @@ TRUE_REMARKS = {
     "mirror.snapshot": ("packages.omitted",),
     "packages.proxy": ("thing.others",),
     "nodes.[23]": ("join.storage_at_risk",),
+    # The first node cannot get the certificate of the last one.
+    "access.console filter.web|network.moved|mtu.(tunnel|jumbo-dropped)": ("create.unknown",),
     "join.api": ("join.links_untested",),
     "target.alt-p8.*": ("join.links_untested",),
 }

@@ -186,7 +186,7 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
         private, public = get_root_key("pve1 anew")
         reinstalled.put("/root/.ssh/id_rsa", private, 0o600)
         reinstalled.put("/root/.ssh/id_rsa.pub", public)
-        for done in nodes.call("pve1", "plan", "/root/plan"), nodes.apply("pve1"):
+        for done in nodes.call("pve1", "plan", "/root/plan", tap=True), nodes.apply("pve1"):
             assert done.status == 78 and has_script_message(get_bail_reason(done), "create.may_exist", names="pve2")
             assert has_script_message(str(done.tap.failures()[0].yaml["help"]), "create.may_exist_do")
         assert reinstalled.calls("pvecm") == [] and not reinstalled.exists("/etc/pve/corosync.conf")
