@@ -73,7 +73,7 @@ def test_files_are_written_as_planned_and_restored_when_they_leave_the_descripti
     install(
         box,
         kept,
-        format_file("/opt/new/rom", content=BINARY, owner="daemon", group="4", mode="4750"),
+        format_file("/opt/new/rom", content=BINARY, owner="daemon", group="4", mode="4750", secret=False),
         format_file("/srv/home/.profile", content="", owner="daemon"),
         format_file("/srv/data", directory=True, mode="755"),
         format_file("/srv/mount/point", directory=True, owner="daemon"),
