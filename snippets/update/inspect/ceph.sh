@@ -4,8 +4,12 @@ has_ceph() {
 }
 
 # call_ceph ARGUMENT...: a member without monitor or OSD has no /etc/ceph/ceph.conf, so the cluster's file is named.
+# Its message is filtered, because Ceph quotes a key that it cannot parse.
 call_ceph() {
-    timeout 60 ceph -c /etc/pve/ceph.conf "$@" </dev/null
+    { call_ceph_message=$(timeout 60 ceph -c /etc/pve/ceph.conf "$@" </dev/null 2>&1 >&6 6>&-); } 6>&1
+    call_ceph_status=$?
+    if [ -n "$call_ceph_message" ]; then say "$call_ceph_message" | filter_messages >&2; fi
+    return "$call_ceph_status"
 }
 
 # describe_ceph_problem: prints why Ceph has less than its full redundancy; nothing if it is healthy.

@@ -1,9 +1,10 @@
-"""update.sh does not show the password or token of an APT repository."""
+"""update.sh does not show the password or token of an APT repository, nor a Ceph key."""
 
 from __future__ import annotations
 
 import subprocess
 
+from helpers.password_samples import CEPH_KEYS
 from helpers.update_support import ScriptedNode
 
 URL = "https://me:hunter2/x@mirror.example.org/debian"
@@ -37,3 +38,10 @@ def test_log_is_shown_while_it_grows(node: ScriptedNode) -> None:
         for line in ("Unpacking agent", f"Get:1 {URL} trixie"):
             print(line, file=process.stdin, flush=True)
             assert process.stdout.readline() == line.replace("me:hunter2/x", "(hidden)") + "\n"
+
+
+def test_failed_ceph_command_is_shown_without_the_key(node: ScriptedNode) -> None:
+    node.mock("ceph", f"echo answer; echo 'type=key val={CEPH_KEYS[1]}: Malformed input' >&2; exit 5")
+    result = node.run("run call_ceph osd unset noout")
+    assert result.returncode == 5 and "answer" in result.stdout
+    assert "val=(hidden): Malformed input" in result.stdout + result.stderr
