@@ -19,7 +19,7 @@ line_break='
 '
 subtest='' log='' stage='' tap='' text='' quiet='' top=0 bad=0 changes=0 changes_left=0 others_changes=0 points=0
 points_todo=0 points_bad=0 planned_changes='' change_marks='' new_membership='' plan_from='' take_back='' from='' only=''
-overwrite='' run_output='' is_planning='' again=pve1.sh described_objects='' pve_version=9.2
+overwrite='' run_output='' is_planning='' again=pve1.sh last_objects='' described_objects='' pve_version=9.2
 is_member() { true; }
 look_member() { member_nodes='pve1 pve2 pve3'; }
 package_older() { false; }

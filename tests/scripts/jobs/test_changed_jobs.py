@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from sandbox import Sandbox
 
 from scripts import support
 from scripts.conftest import Make
@@ -102,3 +103,34 @@ def test_only_a_plan_resets_the_deleted_keys_that_limit_a_job(make: Make) -> Non
     support.apply(box, "--plan", "/root/plan", "--only", "backup").expect(0)
     assert not re.search("enabled 0|exclude", box.read("/etc/pve/jobs.cfg"))
     assert "key job/nightly e" not in box.read("/etc/pve/pvegen-described")
+
+
+def add_guest_with_a_backup(box: Sandbox) -> None:
+    box.run("mkdir -p /etc/pve/local/qemu-server && echo 'memory: 512' >/etc/pve/local/qemu-server/100.conf").check()
+    box.put("/var/lib/vz/dump/vzdump-qemu-100-2025_01_01-21_00_00.vma.zst", "data\n")
+
+
+def test_a_renamed_job_never_runs_beside_the_old_one(make: Make) -> None:
+    head = support.ONE.format(target="pve-9")
+    box = make(head + JOB)
+    support.apply(box).expect(0)
+    add_guest_with_a_backup(box)
+    box.put(support.PLACE, support.build(head + JOB.replace("nightly", "daily"))["pve1"])
+    assert "job/daily/backups # TODO by plan" in support.apply(box, "--only", "backup").expect(0).stdout
+    assert re.findall(r"vzdump: (.*)", box.read("/etc/pve/jobs.cfg")) == ["nightly"]
+
+    support.run(box, "plan", "/root/plan").expect(2)
+    assert re.findall(r"(?m)^change \S+ removal (.*)", box.read("/root/plan")) == ["job/nightly"]
+    support.apply(box, "--plan", "/root/plan").expect(0)
+    assert re.findall(r"vzdump: (.*)", box.read("/etc/pve/jobs.cfg")) == ["daily"]
+
+
+@pytest.mark.weekly
+def test_a_plan_reads_the_retention_in_another_nodes_vzdump_conf() -> None:
+    with Nodes(describe_nodes("pve-9", 2), system="pve-9:iso-lvm") as nodes:
+        nodes.form()
+        add_guest_with_a_backup(nodes["pve2"])
+        nodes["pve2"].put("/etc/vzdump.conf", "prune-backups: keep-last=1\n")
+        nodes.rebuild(describe_nodes("pve-9", 2, tables=JOB.replace("keep_last = 7\n", "")))
+        nodes.call("pve1", "plan", "/root/plan", "--only", "backup").expect(2)
+        assert re.search(r"\nremoval job/nightly/backups: .* 1\n", nodes["pve1"].read("/root/plan"))
