@@ -17,12 +17,13 @@ NEEDS = {
 
 def describe_missing_features(words: NodeSpec) -> str:
     """Returns a message with the features that this kernel lacks for a node, or "" if the node can run here."""
-    needs = sorted({form.kernel for form in words.forms if form.kernel and not _has(form.kernel)})
+    needs = sorted({form.kernel for form in words.forms if form.kernel and not has_feature(form.kernel)})
     return f"this kernel has no {', no '.join(needs)} (docs/development/lab-vm.md has one that does)" if needs else ""
 
 
 @functools.cache
-def _has(need: str) -> bool:
+def has_feature(need: str) -> bool:
+    """Returns whether this kernel supports one of NEEDS."""
     return (
         subprocess.run(["unshare", "--net", "ip", *NEEDS[need].split()], capture_output=True, check=False).returncode
         == 0

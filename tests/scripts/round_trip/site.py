@@ -1,0 +1,221 @@
+"""Provides the nodes on which an entry is applied, with everything that the entry takes for granted."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import shutil
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from pathlib import Path
+
+from helpers.company_ca import get_certificates
+from helpers.medium_support import create_key
+from helpers.subscription_support import KEY as SUBSCRIPTION_KEY
+from helpers.subscription_support import SANDBOX_PROGRAMS, install_shop
+from sandbox import Sandbox, Saved, Switch, make_once
+from sandbox.iso import install_sudo
+
+from pvegen.node_output.secret_kinds import get_secret_kind, list_requested_secrets
+from pvegen.pve.storage import TYPES
+from pvegen.reference.tables import EXAMPLES
+from pvegen.shell.digest import insert_script_digest
+from scripts import support
+from scripts.ceph_support import install_ceph
+from scripts.disks_support import install_mock_disks
+from scripts.firewall_support import CLUSTER_FW, ON_TRIAL
+from scripts.nodes import GATEWAY, Nodes, get_root_key
+from scripts.plan_support import apply_plan, make_plan
+from scripts.qdevice_support import install_qdevice
+
+from .entries import Entry, Table, format_description
+
+SECRET = "[mail.example.org]:587 pve@example.org:correct-horse-battery"
+DOWNLOAD = "/srv/download"
+_SERVERS = (GATEWAY, "10.0.0.8", "10.0.0.9", "10.0.0.20", "10.0.0.254", "10.10.20.254")
+_KERNEL_PATHS = {
+    "/proc/modules": "/run/kernel/modules",
+    "s|^|/proc/sys/|": "s|^|/run/kernel/sys/|",
+    "/proc/spl/kstat/zfs/": "/run/kernel/",
+    "/sys/module/zfs/parameters/": "/run/kernel/",
+}
+_TASK = re.compile(r"(?m)^    not ok \d+ - (.*)")
+_DISK = re.compile(r'/dev/disk/by-id/[^"]+')
+# Like the real postmap, this mock fails for a missing source, and otherwise replaces the table.
+_POSTMAP = '#!/bin/sh\n[ -f "$1" ] || { echo "postmap: fatal: open $1" >&2; exit 1; }\numask 077\ncat "$1" >"$1.db"\n'
+_MODPROBE = """#!/bin/sh
+case $1 in
+    -n) grep -q "^$3 " /run/kernel/modules || echo "insmod $3.ko" ;;
+    -*) ;;
+    *) echo "$1 1 0" >>/run/kernel/modules ;;
+esac
+"""
+
+
+class Site(Nodes):
+    """Nodes as the ISO installs them, with the NICs that the manual's examples name."""
+
+    def _build_nics(self, address: str) -> dict[str, list[str]]:
+        return {"eno1": [address], "eno2": [], "eno3": [], "eno4": []}
+
+    def rebuild(self, text: str) -> None:
+        """Makes the scripts read the kernel's state in /run/kernel, instead of the test machine's."""
+        super().rebuild(text)
+        for name, box in self.node.items():
+            script = self.scripts[name]
+            for real, mock in _KERNEL_PATHS.items():
+                script = script.replace(real, mock)
+            box.put(f"/root/{name}.sh", insert_script_digest(script))
+
+    def add_entry(self, description: Table) -> list[str]:
+        """Applies a description, gives the requested secrets, and returns the tasks that are left."""
+        self.rebuild(_fill_placeholders(format_description(description)))
+        output = self._apply_everywhere()
+        for name in dict.fromkeys(list_requested_secrets(output)):
+            self._give_secret(name)
+        if "firewall" in description:
+            self._enable_firewall()
+        if _TASK.search(output):
+            output = self._apply_everywhere()
+        return _TASK.findall(output)
+
+    def delete_entry(self, description: Table) -> list[str]:
+        """Applies a description through confirmed plans, and returns the IDs of the failures of verify."""
+        self.rebuild(_fill_placeholders(format_description(description)))
+        for name, box in self.node.items():
+            make_plan(box, path=f"/root/{name}.sh")
+            apply_plan(box, path=f"/root/{name}.sh").expect(0)
+            self.wait_for_replication()
+        return [fault for name in self.node for fault in self.verify(name).failure_ids]
+
+    def _apply_everywhere(self) -> str:
+        return "".join(self.apply(name).expect(0).stdout for name in self.node)
+
+    def _enable_firewall(self) -> None:
+        """Applies the firewall on a terminal, and confirms it from a new login."""
+        if "enable: 1" in self["pve1"].run(["cat", CLUSTER_FW]).stdout:
+            return
+        with ThreadPoolExecutor() as pool:
+            running = pool.submit(self.apply, "pve1", "--only", "firewall", answers={})
+            self["pve1"].run(ON_TRIAL, timeout=120).check()
+            self.call("pve1", "confirm").expect(0)
+            running.result().expect(0)
+
+    def _give_secret(self, name: str) -> None:
+        form = get_secret_kind(name).form
+        value = {"subscription": SUBSCRIPTION_KEY, "acme": "KEY=correct-horse"}.get(name.partition("/")[0], SECRET)
+        self["pve1"].put("/run/secret", f"{value}\n", 0o600)
+        options = {"line": ["--password-fd", "0"], "file": ["--data-file", "/run/secret"], "token": []}[form]
+        self.call("pve1", "secret", name, *options, stdin=f"{value}\n").expect(0)
+
+
+@contextmanager
+def open_site(entry: Entry, folder: Path) -> Iterator[Site]:
+    """Yields nodes that have applied the description without the entry. The folder gets its source files."""
+    _write_sources(entry, folder)
+    support.use_source_folder(folder)
+    count = len(entry.describe_before()["node"])
+    text = format_description(Entry("", "", nodes=count).describe_before())
+    try:
+        saved = make_once(f"round trip of {text}", lambda: _set_up(text))
+        with _create_site(text, saved) as site:
+            if count > 1:
+                site.agree()
+            for box in site.node.values():
+                _prepare_node(box, entry)
+            if entry.context:
+                site.add_entry(entry.describe_before())
+            yield site
+    finally:
+        support.use_source_folder(None)
+
+
+def _create_site(text: str, saved: dict[str, Saved] | None = None) -> Site:
+    switch = Switch(*(f"{address}/24" for address in _SERVERS))
+    return Site(text, system="pve-9:iso-lvm", switch=switch, saved=saved)
+
+
+def _set_up(text: str) -> dict[str, Saved]:
+    with _create_site(text) as site:
+        for box in site.node.values():
+            install_sudo(box)
+            # The real update-ca-certificates takes a long time for Debian's own CAs.
+            box.run("rm -f /etc/ssl/certs/*; true >/etc/ca-certificates.conf; update-ca-certificates").check()
+        if len(site.node) > 1:
+            site.form()
+        else:
+            site.apply("pve1").expect(0)
+        return site.save()
+
+
+def _fill_placeholders(text: str) -> str:
+    """Fills in a key and a CA, and lets each download come from a file on the node."""
+    text = text.replace("YOUR_PUBLIC_KEY", get_root_key("workstation", 2048)[1].strip())
+    text = text.replace("YOUR_CA", get_certificates(GATEWAY).authority.replace("\n", "\\n"))
+    text = re.sub(r"https://downloads\.example\.org/[^\"]*", f"file://{DOWNLOAD}", text)
+    return re.sub(r'(?<=sha256 = ")\w+', hashlib.sha256(DOWNLOAD.encode()).hexdigest(), text)
+
+
+def _write_sources(entry: Entry, folder: Path) -> None:
+    shutil.copytree(support.ROOT / EXAMPLES, folder, dirs_exist_ok=True)
+    sources = {path: text.encode() for path, text in entry.files.items()}
+    sources |= {path: create_key("debian")[0] for path in re.findall(r'"([^"]+\.(?:asc|gpg))"', entry.text)}
+    for path, content in sources.items():
+        (folder / path).parent.mkdir(exist_ok=True)
+        (folder / path).write_bytes(content)
+
+
+def _prepare_node(box: Sandbox, entry: Entry) -> None:
+    description = entry.describe_after()
+    box.put(DOWNLOAD, DOWNLOAD)
+    box.put("/usr/sbin/postmap", _POSTMAP, 0o755)
+    box.put("/usr/sbin/modprobe", _MODPROBE, 0o755)
+    box.put("/run/kernel/modules", "")
+    box.put("/run/kernel/sys/vm/swappiness", "60\n")
+    box.put("/run/kernel/arcstats", f"c_min 4 {2 << 30}\nc_max 4 {8 << 30}\nmemory_all_bytes 4 {64 << 30}\n")
+    box.put("/usr/share/perl5/PVE/APLInfo.pm", "# http://download.example.org/images\n1;\n")
+    _add_packages_and_units(box, description)
+    _add_storage_clients(box, description)
+    disks = list(dict.fromkeys(_DISK.findall(format_description(description))))
+    if "ceph" in description:
+        install_ceph(box, *disks)
+    elif disks or "dataset" in description:
+        _add_disks(box, disks)
+    if "qdevice" in description:
+        install_qdevice(box)
+    if description["cluster"].get("subscription"):
+        _add_subscription_shop(box)
+    box.run(f"set -e\n{entry.prepare}").check()
+
+
+def _add_packages_and_units(box: Sandbox, description: Table) -> None:
+    """Installs the described packages beforehand, because there is no package server, and adds the named units."""
+    installed = "/var/lib/standin/packages"
+    packages = description.get("packages", {}).get("install", [])
+    box.put(installed, box.read(installed) + "".join(f"{name} 1.0\n" for name in packages))
+    files = description.get("file", [])
+    units = {service["name"] for service in description.get("service", [])}
+    units |= {file[key] for file in files for key in ("reload", "restart") if key in file}
+    for unit in units - {Path(file["path"]).stem for file in files if file["path"].endswith(".service")}:
+        name = unit if "." in unit else f"{unit}.service"
+        box.put(f"/usr/lib/systemd/system/{name}", "[Install]\nWantedBy=multi-user.target\n")
+
+
+def _add_storage_clients(box: Sandbox, description: Table) -> None:
+    for storage in description.get("storage", []):
+        if tool := TYPES[storage["type"]].tool:
+            box.put(str(Path("/usr/sbin", tool[0])), "#!/bin/sh\n", 0o755)
+
+
+def _add_disks(box: Sandbox, paths: list[str]) -> None:
+    letters = "abcdefghijklmnop"[: len(paths)]
+    install_mock_disks(box, letters)
+    for letter, path in zip(letters, paths, strict=True):
+        box.run(["ln", "-s", f"../../sd{letter}", path]).check()
+
+
+def _add_subscription_shop(box: Sandbox) -> None:
+    install_shop(box)
+    for path, text in SANDBOX_PROGRAMS.items():
+        box.put(path, text, 0o755)
