@@ -8,7 +8,7 @@ import pytest
 from sandbox import Sandbox
 
 from scripts import support
-from scripts.plan_support import apply_exactly, make_plan
+from scripts.plan_support import apply_exactly, make_plan, parse_changes
 
 from .test_host_files import format_file, install, list_faults, run
 
@@ -45,7 +45,8 @@ def test_the_command_waits_for_a_plan_and_its_service_is_then_reloaded(box: Sand
     assert f"run{PATH} # TODO by plan" in run(box, "apply").expect(0).stdout
     assert not box.exists(PATH) and box.read(PRODUCT) == "one\nown\n"
     assert list_faults(run(box, "verify").expect(1)) == ["files.products"]
-    assert f"\nchange files removal run{PATH}\n" in make_plan(box, *STEP)
+    removal = parse_changes(make_plan(box, *STEP))[0]
+    assert (removal.kind, removal.name) == ("removal", f"run{PATH}") and "mark can-lock-out" in removal.lines
     apply_exactly(box, *STEP)
     assert box.read("/run/loaded") == "own\n"
     assert box.read(f"{support.STATE}/alone/entries") == ""
