@@ -32,14 +32,15 @@ class Entry:
     text: str
     context: str = ""
     prepare: str = ""
-    nodes: int = 1
+    nodes: int = 0
     files: dict[str, str] = field(default_factory=dict)
     kernel: str = ""
+    faults: list[str] = field(default_factory=list)
     has_effect: bool = True
 
     def describe_before(self) -> Table:
         """Returns the description without the entry."""
-        count = max(self.nodes, len(_list_nodes(tomllib.loads(self.text))))
+        count = self.nodes or len(_list_nodes(tomllib.loads(self.text))) or 1
         nodes = [{"name": f"pve{n}", "address": f"{get_node_address(n)}/24"} for n in range(1, count + 1)]
         return _merge({"format": 3, "cluster": CLUSTER, "node": nodes}, tomllib.loads(self.context))
 

@@ -2,20 +2,24 @@
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import re
 import shutil
+import tempfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
+from helpers import workstation
 from helpers.company_ca import get_certificates
-from helpers.medium_support import create_key
+from helpers.medium_support import DEBIAN_KEYRING, PROXMOX_KEYRING, create_key, publish
 from helpers.subscription_support import KEY as SUBSCRIPTION_KEY
 from helpers.subscription_support import SANDBOX_PROGRAMS, install_shop
 from sandbox import Sandbox, Saved, Switch, make_once
 from sandbox.iso import install_sudo
+from sandbox.waiting import wait_until
 
 from pvegen.node_output.secret_kinds import get_secret_kind, list_requested_secrets
 from pvegen.pve.storage import TYPES
@@ -32,7 +36,7 @@ from scripts.qdevice_support import install_qdevice
 from .entries import Entry, Table, format_description
 
 SECRET = "[mail.example.org]:587 pve@example.org:correct-horse-battery"
-DOWNLOAD = "/srv/download"
+DOWNLOAD = "/srv/download.iso"
 _SERVERS = (GATEWAY, "10.0.0.8", "10.0.0.9", "10.0.0.20", "10.0.0.254", "10.10.20.254")
 _KERNEL_PATHS = {
     "/proc/modules": "/run/kernel/modules",
@@ -40,7 +44,27 @@ _KERNEL_PATHS = {
     "/proc/spl/kstat/zfs/": "/run/kernel/",
     "/sys/module/zfs/parameters/": "/run/kernel/",
 }
-_TASK = re.compile(r"(?m)^    not ok \d+ - (.*)")
+_REPOSITORIES = (
+    ("debian/pve", "trixie", "pve-no-subscription"),
+    ("debian/ceph-squid", "trixie", "no-subscription"),
+    ("debian", "trixie", "main"),
+    ("debian", "trixie-updates", "main"),
+    ("debian", "trixie-security", "main"),
+    ("debian", "stable", "main"),
+)
+# The real update-ca-certificates is slow with all of Debian's CAs, and writes no bundle without any.
+_SMALL_TRUST_STORE = """set -e
+mkdir -p /usr/local/share/ca-certificates
+rm -f /etc/ssl/certs/*
+cd /usr/share/ca-certificates
+ls mozilla/*.crt | head -n 1 >/etc/ca-certificates.conf
+update-ca-certificates
+"""
+_SECRET_OPTIONS = {
+    "line": ["--password-fd", "0"],
+    "file": ["--data-file", "/run/secret"],
+    "token": ["--token-file", "/run/token"],
+}
 _DISK = re.compile(r'/dev/disk/by-id/[^"]+')
 # Like the real postmap, this mock fails for a missing source, and otherwise replaces the table.
 _POSTMAP = '#!/bin/sh\n[ -f "$1" ] || { echo "postmap: fatal: open $1" >&2; exit 1; }\numask 077\ncat "$1" >"$1.db"\n'
@@ -76,9 +100,9 @@ class Site(Nodes):
             self._give_secret(name)
         if "firewall" in description:
             self._enable_firewall()
-        if _TASK.search(output):
+        if _list_tasks(output):
             output = self._apply_everywhere()
-        return _TASK.findall(output)
+        return _list_tasks(output)
 
     def delete_entry(self, description: Table) -> list[str]:
         """Applies a description through confirmed plans, and returns the IDs of the failures of verify."""
@@ -106,7 +130,7 @@ class Site(Nodes):
         form = get_secret_kind(name).form
         value = {"subscription": SUBSCRIPTION_KEY, "acme": "KEY=correct-horse"}.get(name.partition("/")[0], SECRET)
         self["pve1"].put("/run/secret", f"{value}\n", 0o600)
-        options = {"line": ["--password-fd", "0"], "file": ["--data-file", "/run/secret"], "token": []}[form]
+        options = _SECRET_OPTIONS[form]
         self.call("pve1", "secret", name, *options, stdin=f"{value}\n").expect(0)
 
 
@@ -131,6 +155,11 @@ def open_site(entry: Entry, folder: Path) -> Iterator[Site]:
         support.use_source_folder(None)
 
 
+def _list_tasks(output: str) -> list[str]:
+    """Returns the tasks that apply has left, except a reboot."""
+    return re.findall(r"(?m)^    not ok \d+ - (.*)", re.sub(r"# id: kernel\.reboot\|.*\n.*", "", output))
+
+
 def _create_site(text: str, saved: dict[str, Saved] | None = None) -> Site:
     switch = Switch(*(f"{address}/24" for address in _SERVERS))
     return Site(text, system="pve-9:iso-lvm", switch=switch, saved=saved)
@@ -140,8 +169,6 @@ def _set_up(text: str) -> dict[str, Saved]:
     with _create_site(text) as site:
         for box in site.node.values():
             install_sudo(box)
-            # The real update-ca-certificates takes a long time for Debian's own CAs.
-            box.run("rm -f /etc/ssl/certs/*; true >/etc/ca-certificates.conf; update-ca-certificates").check()
         if len(site.node) > 1:
             site.form()
         else:
@@ -153,7 +180,7 @@ def _fill_placeholders(text: str) -> str:
     """Fills in a key and a CA, and lets each download come from a file on the node."""
     text = text.replace("YOUR_PUBLIC_KEY", get_root_key("workstation", 2048)[1].strip())
     text = text.replace("YOUR_CA", get_certificates(GATEWAY).authority.replace("\n", "\\n"))
-    text = re.sub(r"https://downloads\.example\.org/[^\"]*", f"file://{DOWNLOAD}", text)
+    text = re.sub(r"https://(downloads|images)\.example\.org/[^\"]*", f"file://{DOWNLOAD}", text)
     return re.sub(r'(?<=sha256 = ")\w+', hashlib.sha256(DOWNLOAD.encode()).hexdigest(), text)
 
 
@@ -182,6 +209,10 @@ def _prepare_node(box: Sandbox, entry: Entry) -> None:
         install_ceph(box, *disks)
     elif disks or "dataset" in description:
         _add_disks(box, disks)
+    if description.get("packages", {}).keys() - {"install"}:
+        _serve_repositories(box)
+    if "YOUR_CA" in entry.text:
+        box.run(_SMALL_TRUST_STORE).check()
     if "qdevice" in description:
         install_qdevice(box)
     if description["cluster"].get("subscription"):
@@ -202,10 +233,32 @@ def _add_packages_and_units(box: Sandbox, description: Table) -> None:
         box.put(f"/usr/lib/systemd/system/{name}", "[Install]\nWantedBy=multi-user.target\n")
 
 
+def _serve_repositories(box: Sandbox) -> None:
+    """Serves empty repositories as download.example.org, on the node's loopback interface."""
+    for path, content in _build_repositories().items():
+        box.put(f"/srv/www/{path}", content)
+    for keyring in (DEBIAN_KEYRING, PROXMOX_KEYRING):
+        box.put(f"/{keyring}", create_key("debian")[0])
+    box.put("/etc/apt/apt.conf.d/no-retries", 'Acquire::Retries "0";\n')
+    box.run("echo '127.0.0.1 download.example.org' >>/etc/hosts").check()
+    box.run("setsid python3 -m http.server -b 127.0.0.1 -d /srv/www 80 </dev/null >/dev/null 2>&1 &").check()
+    wait_until(lambda: box.run("ss -Hltn sport = 80").stdout, "the repositories are served")
+
+
+@functools.cache
+def _build_repositories() -> dict[str, bytes]:
+    with tempfile.TemporaryDirectory() as top:
+        for folder, suite, component in _REPOSITORIES:
+            publish(Path(top, folder), suite, component, "debian", ["any 1"])
+        return workstation.read_tree(Path(top))
+
+
 def _add_storage_clients(box: Sandbox, description: Table) -> None:
     for storage in description.get("storage", []):
         if tool := TYPES[storage["type"]].tool:
             box.put(str(Path("/usr/sbin", tool[0])), "#!/bin/sh\n", 0o755)
+        if storage["type"] == "nfs":
+            box.run(f"mount --mkdir -t tmpfs nfs /mnt/pve/{storage['id']}").check()
 
 
 def _add_disks(box: Sandbox, paths: list[str]) -> None:

@@ -68,7 +68,7 @@ def _sort_words(difference: Difference) -> Difference:
 
 def _read_node(box: Sandbox) -> Tree:
     # changes() lacks the files that are as installed, so it cannot show what a changed one contained.
-    files = box.changes() | box.tree("/etc", "/boot", "/var/lib/standin", "/run/kernel") | box.tree("/etc/pve")
+    files = box.changes() | box.tree("/etc", "/etc/pve", "/boot", "/mnt", "/var/lib/standin", "/run/kernel")
     # The mock of systemd appends each new state to the unit's file.
     units = box.tree("/run/standin/units")
     active = [Path(path).name for path, unit in sorted(units.items()) if re.search(r"(?m)^active .*\n\Z", unit.text)]

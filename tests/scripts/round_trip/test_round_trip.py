@@ -35,7 +35,7 @@ def test_deleting_an_entry_leaves_only_what_the_manual_lists(entry: Entry, tmp_p
         before = read_state(site)
         assert site.add_entry(entry.describe_after()) == []
         assert bool(list_differences(before, read_state(site))) == entry.has_effect
-        assert site.delete_entry(entry.describe_deleted()) == []
+        assert site.delete_entry(entry.describe_deleted()) == entry.faults
         left = filter_unexplained(list_differences(before, read_state(site)), entry.list_keys())
         assert [str(difference) for difference in left] == []
 
