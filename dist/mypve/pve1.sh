@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9931c188e14f37ed2627150d72eee73efc4d8ee234f2b880281debbd4a0e2dcc'
+digest='f5fdc5e1d2404bd22c902b2cc9f742c1ba4be1c8b29ffe70ee739878f2697184'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -7863,7 +7863,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet aa85840222b79c3dc8a0b064563435399400223ea238b27fb6fcd996838c6f82
+# RUNTIME 0.16.0 etcnet e97bcf43cd47c455cded44ba4f487a46f0b3b36c7c72d466cd9321ca3700bb9d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12325,7 +12325,7 @@ function changes_access(    i) {
 # Any file, package or command of a site may be one on which logins to this node depend.
 function can_lock_out() {
     if (Kind == "record") return 0
-    if (Kind == "removal") return Object ~ /^(account|root-key)\//
+    if (Kind == "removal") return Object ~ /^(account|root-key|run)\//
     if (Kind == "cluster") return Step != "qdevice"
     if (needs_console() || index(" " HostSteps " ", " " Step " ")) return 1
     return Step ~ /^(site-.*|certificate|linux-groups|root-login|ssh|web)$/

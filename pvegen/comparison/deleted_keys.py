@@ -74,6 +74,8 @@ def judge_deleted_key(old: Description, path: Path, new: View) -> DroppedObject 
     key = str(path[-1])
     if path == ("firewall", "enable") and not old.firewall.enable:
         return None  # a firewall that was never configured is then enabled
+    if table_name == "time" and not new.description.time.servers:
+        return None  # a plan undoes the whole table
     if table_name == "backup" and key in _JOB_FATES:
         fate = _JOB_FATES[key]
     elif is_unset_if_deleted(table_name, key):

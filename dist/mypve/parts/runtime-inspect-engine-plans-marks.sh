@@ -114,7 +114,7 @@ function changes_access(    i) {
 # Any file, package or command of a site may be one on which logins to this node depend.
 function can_lock_out() {
     if (Kind == "record") return 0
-    if (Kind == "removal") return Object ~ /^(account|root-key)\//
+    if (Kind == "removal") return Object ~ /^(account|root-key|run)\//
     if (Kind == "cluster") return Step != "qdevice"
     if (needs_console() || index(" " HostSteps " ", " " Step " ")) return 1
     return Step ~ /^(site-.*|certificate|linux-groups|root-login|ssh|web)$/

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a037af3f388ac7c82921c169f5b4d1f031e9f3ce4a7316ddd8567f9ea1e5e8c5'
+digest='c8cd6c3aafc37ce60a68876f38c6b6ec194ee5f59356606d49bd1a64971a298b'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f0cdd613f07f160754dd8dd12a1727eadb4d88729a08fac0fa047d2e41883de3'
+digest='6bba965d8050cb03a7f37297f65956994df098afdb03c25fc41b00adc6a84cd8'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

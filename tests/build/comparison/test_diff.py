@@ -354,6 +354,14 @@ def test_deleted_groups_and_acls_are_reported_as_removals(project: Path) -> None
     assert "who can log in to Proxmox VE" in run_diff(project, "--against", "other.toml")
 
 
+def test_a_deleted_time_table_is_not_reported_as_left_unchanged(project: Path) -> None:
+    time = '[time]\nservers = ["10.0.0.9"]\ndisable_other_servers = true\n'
+    (project / "other.toml").write_text((project / "cluster.toml").read_text("utf-8") + time)
+    report = json.loads(run_diff(project, "--against", "other.toml", "--format", "json"))
+    assert report["run"] and report["dropped"] == []
+    assert "left" not in {change["risk"] for change in report["changes"]}
+
+
 def test_a_removed_key_is_reported_as_left_unchanged(project: Path) -> None:
     text = (project / "cluster.toml").read_text("utf-8") + '[time]\nservers = ["10.0.0.9"]\n'
     (project / "other.toml").write_text(text + "disable_other_servers = true\n")

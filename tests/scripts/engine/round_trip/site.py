@@ -28,7 +28,7 @@ from pvegen.shell.digest import insert_script_digest
 from scripts import support
 from scripts.ceph_support import install_ceph
 from scripts.disks_support import install_mock_disks
-from scripts.firewall_support import CLUSTER_FW, ON_TRIAL
+from scripts.firewall_support import ON_TRIAL
 from scripts.nodes import GATEWAY, Nodes, get_root_key
 from scripts.plan_support import apply_plan, make_plan
 from scripts.qdevice_support import install_qdevice
@@ -98,8 +98,8 @@ class Site(Nodes):
         output = self._apply_everywhere()
         for name in dict.fromkeys(list_requested_secrets(output)):
             self._give_secret(name)
-        if "firewall" in description:
-            self._enable_firewall()
+        if " - firewall # TODO" in output:
+            self._confirm_firewall()
         if _list_tasks(output):
             output = self._apply_everywhere()
         return _list_tasks(output)
@@ -116,10 +116,8 @@ class Site(Nodes):
     def _apply_everywhere(self) -> str:
         return "".join(self.apply(name).expect(0).stdout for name in self.node)
 
-    def _enable_firewall(self) -> None:
+    def _confirm_firewall(self) -> None:
         """Applies the firewall on a terminal, and confirms it from a new login."""
-        if "enable: 1" in self["pve1"].run(["cat", CLUSTER_FW]).stdout:
-            return
         with ThreadPoolExecutor() as pool:
             running = pool.submit(self.apply, "pve1", "--only", "firewall", answers={})
             self["pve1"].run(ON_TRIAL, timeout=120).check()
