@@ -53,6 +53,7 @@ print "$_: $info->{$_}\n" for sort keys %$info;
     "/usr/bin/pvesh": r"""#!/usr/bin/perl
 package Proxmox::RS::Subscription;
 use Proxmox::RS::Subscription;
+exit 0 if "@ARGV" eq "get /version";
 my ($key) = "@ARGV" =~ m{^set /nodes/\w+/subscription --key (pve[1248][cbsp]-[0-9a-f]{10})$}
     or die "400 Parameter verification failed.\n";
 my @places = ("/etc/subscription", "/etc/apt/auth.conf.d/pve.conf", "enterprise.example.org/debian/pve");
