@@ -88,7 +88,7 @@ print_backup_failure() {
     shift 3
     {
         read_json "$backup_state"
-        grep -a -h -s -F -e :vzdump: /var/log/pve/tasks/index.1 /var/log/pve/tasks/index
+        query_file /var/log/pve/tasks/index.1 /var/log/pve/tasks/index | grep -a -F -e :vzdump:
     } | awk -v Target="$backup_target" -v Selection="$backup_selection" -v Guests="$*" \
         -v Logs=/var/log/pve/tasks -v Defaults=/etc/vzdump.conf "$awk_backup_failure"
 }

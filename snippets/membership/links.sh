@@ -56,9 +56,12 @@ are_links_up() {
 are_links_loaded() {
     look_member
     actual=''
-    # are_links_up reports a corosync that is not running.
-    loaded_nodelist=$(corosync-cmapctl nodelist.node. 2>/dev/null) || return 0
     ask_once read_link_states || link_states=''
+    if ! loaded_nodelist=$(run_query corosync-cmapctl nodelist.node.); then
+        # are_links_up reports a corosync that is not running.
+        if [ -z "$link_states" ]; then accept_failed_queries; fi
+        return 0
+    fi
     actual=$({
         read_members
         printf '%s\n' "$loaded_nodelist" "$link_states"

@@ -220,8 +220,7 @@ need_no_unsafe_change() {
 
 # list_unsafe_changes <CHANGES: prints "REASON NAME" for each change that is not known to be safe.
 list_unsafe_changes() {
-    used_kernels=$({ uname -r && cat /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin; } 2>/dev/null |
-        tr '\n' ' ')
+    used_kernels=$({ uname -r && get_next_boot_pin && get_pinned_kernel; } | tr '\n' ' ')
     listed_changes=$(cat) is_loader_spare=0
     if printf '%s\n' "$listed_changes" 2>/dev/null | grep -q '^remove systemd-boot ' && is_systemd_boot_spare; then
         is_loader_spare=1

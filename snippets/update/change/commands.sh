@@ -157,7 +157,6 @@ run_back() {
             fail "$(format_ceph_problem "$(describe_ceph_problem)"). See: ceph -s" '' \
                 "To return the guests anyway: $(format_command 'back force')"
     fi
-    warn_of_old_ceph_keys
     renew_node_setup
     restore_failback
     [ -n "$force" ] || require_no_new_failures
@@ -174,6 +173,7 @@ run_back() {
         fail "$unanswered_advice" '' "To end the update anyway: $(format_command 'back force')"
     fi
     run rm -r "$lock_dir" || exit 1
+    warn_of_old_ceph_keys
     print_marker 'done' back
 }
 

@@ -4,6 +4,7 @@ remove_old_kernels() {
     # shellcheck disable=SC2046 # one argument for each package
     set -- $(list_old_kernel_packages)
     [ $# -gt 0 ] && can_purge_alone "$@" || return 0
+    if has_unanswered_query; then return 0; fi # a pin may be unknown
     # The packages rewrite the boot entries, so the unit outlives the login.
     if run systemd-run -q --wait --collect --unit="$unit" --setenv=DEBIAN_FRONTEND=noninteractive \
         apt-get -q -y -o DPkg::Lock::Timeout=600 --no-auto-remove purge "$@"; then

@@ -104,6 +104,8 @@ def test_only_yes_confirms_without_a_terminal(tmp_path: Path, reply: str, status
 HAS_HA = succeeding("has_ha") + trace("suspend_ha")
 HAS_CEPH = succeeding("has_ceph") + answer(list_osd_map="flags sortbitwise")
 NEW_PINS = succeeding("has_outdated_link_files")
+# A directory cannot be read, even by root.
+UNREADABLE = 'watch_queries; {}() {{ query_file "$lock_dir"; }}\n'
 
 
 @for_cases(
@@ -112,6 +114,7 @@ NEW_PINS = succeeding("has_outdated_link_files")
     UpdateCase("unknown votes", DONE, ["suspend_ha", "reboot"], HAS_HA, "corosync-quorumtool"),
     UpdateCase("single node", DONE, ["reboot"], HAS_HA + answer(list_nodes="pve1")),
     UpdateCase("unknown Ceph flags", FAILED, state=HAS_CEPH + failing("list_osd_map"), files=STILL_LOCKED),
+    UpdateCase("unknown HA", FAILED, state=UNREADABLE.format("read_ha_resources"), text="Is a directory"),
     UpdateCase("noout", FAILED, ["set noout"], HAS_CEPH, "ceph"),
     UpdateCase("new pins", DONE, ["update-initramfs", "reboot"], NEW_PINS),
     UpdateCase("initramfs", FAILED, ["update-initramfs"], NEW_PINS, "systemd-run"),
@@ -164,6 +167,8 @@ STOPPED = answer(list_stopped_guests="qm 100")
     UpdateCase(
         "upgrade marker", FAILED, RETURN, failing("has_mixed_releases") + ': >"$upgrade_marker"', "rm *-upgrade"
     ),
+    UpdateCase("unread notes", FAILED, RETURN, UNREADABLE.format("list_noted_guests"), text="back force"),
+    UpdateCase("unread notes with force", DONE, RETURN, UNREADABLE.format("list_noted_guests") + "force=yes"),
     UpdateCase("lock", FAILED, RETURN, failing="rm *-update"),
 )
 def test_back_keeps_the_notes_until_it_has_finished(tmp_path: Path, case: UpdateCase) -> None:
