@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f5fdc5e1d2404bd22c902b2cc9f742c1ba4be1c8b29ffe70ee739878f2697184'
+digest='a0c442d4ca70023f311c0543162480aea80a91fbae36337822f89e19aec742ec'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -588,7 +588,7 @@ end_admission() {
 
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results f7ff7a73aa5def6770dff9ca1507a423e08aa8d6333701ffd654f278a94cb8ba
+# CHAPTER backup-results 4cf06faeca84dfab45d1b4a130be217f11aa154382f4f591b36adb7f394f3f74
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -900,7 +900,7 @@ print_backup_failure() {
     shift 3
     {
         read_json "$backup_state"
-        grep -a -h -s -F -e :vzdump: /var/log/pve/tasks/index.1 /var/log/pve/tasks/index
+        query_file /var/log/pve/tasks/index.1 /var/log/pve/tasks/index | grep -a -F -e :vzdump:
     } | awk -v Target="$backup_target" -v Selection="$backup_selection" -v Guests="$*" \
         -v Logs=/var/log/pve/tasks -v Defaults=/etc/vzdump.conf "$awk_backup_failure"
 }
@@ -3530,7 +3530,7 @@ answers_ping() {
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership 9956185a89f57fe76ba3b68a74aca534a1d0922983c13ec2e0103d17a8c35013
+# CHAPTER membership df919e0146dee280b36993ac5ad27068158a4663bccf18d53c60ed059325f899
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -3593,7 +3593,7 @@ has_rsa_host_key() {
         awk '$1 == "hostkeyalgorithms" && "," $2 "," !~ /,(ssh-rsa|rsa-sha2-[0-9]+),/ { exit 1 }' || return 1
     # With HostKeyAgent, a file has only the public key.
     printf '%s\n' "$actual" | sed -n 's/^hostkey //p' | while read -r host_key_path; do
-        ssh-keygen -y -P '' -f "$host_key_path" 2>/dev/null || grep -s -e '^ssh-rsa ' "$host_key_path"
+        grep -s -e '^ssh-rsa ' "$host_key_path" || try_query ssh-keygen -y -P '' -f "$host_key_path"
     done | grep -F -e "$(get_rsa_host_key)" >/dev/null
 }
 
@@ -7863,7 +7863,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet e97bcf43cd47c455cded44ba4f487a46f0b3b36c7c72d466cd9321ca3700bb9d
+# RUNTIME 0.16.0 etcnet db16e392c43b86c7bfc456e1d3f3fce83f4334634dfabec780f488835cee48e7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -25748,7 +25748,7 @@ normalize_apt_sources() {
 # list_boot_partitions [missing]: prints the UUID of each listed ESP that exists, or of each that does not. The tool
 # skips the missing ones, and still succeeds (update_esp_func in zz-proxmox-boot).
 list_boot_partitions() {
-    cat /etc/kernel/proxmox-boot-uuids /etc/kernel/pve-efiboot-uuids 2>/dev/null |
+    query_file /etc/kernel/proxmox-boot-uuids /etc/kernel/pve-efiboot-uuids |
         awk 'NF && !seen[$0]++' | while read -r partition_id; do
         if [ -e "/dev/disk/by-uuid/$partition_id" ]; then partition_state=present; else partition_state=missing; fi
         if [ "$partition_state" = "${1:-present}" ]; then printf '%s\n' "$partition_id"; fi
@@ -25939,12 +25939,12 @@ list_reboot_reasons() {
 
 # get_pinned_kernel: prints the release that is pinned permanently, if any (pin_kernel in proxmox-boot-tool).
 get_pinned_kernel() {
-    head -n 1 /etc/kernel/proxmox-boot-pin 2>/dev/null
+    query_file /etc/kernel/proxmox-boot-pin | head -n 1
 }
 
 # get_next_boot_pin: prints the release that is pinned for the next boot only, if any. It takes precedence.
 get_next_boot_pin() {
-    head -n 1 /etc/kernel/next-boot-pin 2>/dev/null
+    query_file /etc/kernel/next-boot-pin | head -n 1
 }
 
 # is_kernel_installed RELEASE: returns whether it has an image and an initramfs.

@@ -199,7 +199,6 @@ run_back() {
             fail "$(format_ceph_problem "$(describe_ceph_problem)"). See: ceph -s" '' \
                 "To return the guests anyway: $(format_command 'back force')"
     fi
-    warn_of_old_ceph_keys
     renew_node_setup
     restore_failback
     [ -n "$force" ] || require_no_new_failures
@@ -213,6 +212,7 @@ run_back() {
         fail "$unanswered_advice" '' "To end the update anyway: $(format_command 'back force')"
     fi
     run rm -r "$lock_dir" || exit 1
+    warn_of_old_ceph_keys
     print_marker 'done' back
 }
 
@@ -5052,7 +5052,7 @@ list_apt_entries() {
 # list_boot_partitions [missing]: prints the UUID of each listed ESP that exists, or of each that does not. The tool
 # skips the missing ones, and still succeeds (update_esp_func in zz-proxmox-boot).
 list_boot_partitions() {
-    cat /etc/kernel/proxmox-boot-uuids /etc/kernel/pve-efiboot-uuids 2>/dev/null |
+    query_file /etc/kernel/proxmox-boot-uuids /etc/kernel/pve-efiboot-uuids |
         awk 'NF && !seen[$0]++' | while read -r partition_id; do
         if [ -e "/dev/disk/by-uuid/$partition_id" ]; then partition_state=present; else partition_state=missing; fi
         if [ "$partition_state" = "${1:-present}" ]; then printf '%s\n' "$partition_id"; fi
@@ -5648,12 +5648,12 @@ list_reboot_reasons() {
 
 # get_pinned_kernel: prints the release that is pinned permanently, if any (pin_kernel in proxmox-boot-tool).
 get_pinned_kernel() {
-    head -n 1 /etc/kernel/proxmox-boot-pin 2>/dev/null
+    query_file /etc/kernel/proxmox-boot-pin | head -n 1
 }
 
 # get_next_boot_pin: prints the release that is pinned for the next boot only, if any. It takes precedence.
 get_next_boot_pin() {
-    head -n 1 /etc/kernel/next-boot-pin 2>/dev/null
+    query_file /etc/kernel/next-boot-pin | head -n 1
 }
 
 # list_missing_pool_features RELEASE [enabled]: prints the root pool's active features that this kernel's ZFS lacks.

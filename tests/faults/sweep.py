@@ -26,8 +26,12 @@ printf '%s\0' "$call" >>"$folder/.calls"
 IFS= read -r pattern <"$folder/.pattern"
 case $call in
     $pattern)
-        read -r status earlier_calls <"$folder/.status"
-        echo "$status $((earlier_calls - 1))" >"$folder/.status"
+        # A script may ask several nodes at once.
+        {
+            flock 5
+            read -r status earlier_calls <"$folder/.status"
+            echo "$status $((earlier_calls - 1))" >"$folder/.status"
+        } 5<"$folder/.calls"
         if [ "$earlier_calls" = 0 ]; then
             echo >"$folder/.pattern"
             echo "$program: @mark@" >&2

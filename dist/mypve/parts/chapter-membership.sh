@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership 9956185a89f57fe76ba3b68a74aca534a1d0922983c13ec2e0103d17a8c35013
+# CHAPTER membership df919e0146dee280b36993ac5ad27068158a4663bccf18d53c60ed059325f899
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -64,7 +64,7 @@ has_rsa_host_key() {
         awk '$1 == "hostkeyalgorithms" && "," $2 "," !~ /,(ssh-rsa|rsa-sha2-[0-9]+),/ { exit 1 }' || return 1
     # With HostKeyAgent, a file has only the public key.
     printf '%s\n' "$actual" | sed -n 's/^hostkey //p' | while read -r host_key_path; do
-        ssh-keygen -y -P '' -f "$host_key_path" 2>/dev/null || grep -s -e '^ssh-rsa ' "$host_key_path"
+        grep -s -e '^ssh-rsa ' "$host_key_path" || try_query ssh-keygen -y -P '' -f "$host_key_path"
     done | grep -F -e "$(get_rsa_host_key)" >/dev/null
 }
 

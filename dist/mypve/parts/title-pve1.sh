@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f5fdc5e1d2404bd22c902b2cc9f742c1ba4be1c8b29ffe70ee739878f2697184'
+digest='a0c442d4ca70023f311c0543162480aea80a91fbae36337822f89e19aec742ec'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

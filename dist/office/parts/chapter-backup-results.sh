@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results f7ff7a73aa5def6770dff9ca1507a423e08aa8d6333701ffd654f278a94cb8ba
+# CHAPTER backup-results 4cf06faeca84dfab45d1b4a130be217f11aa154382f4f591b36adb7f394f3f74
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -312,7 +312,7 @@ print_backup_failure() {
     shift 3
     {
         read_json "$backup_state"
-        grep -a -h -s -F -e :vzdump: /var/log/pve/tasks/index.1 /var/log/pve/tasks/index
+        query_file /var/log/pve/tasks/index.1 /var/log/pve/tasks/index | grep -a -F -e :vzdump:
     } | awk -v Target="$backup_target" -v Selection="$backup_selection" -v Guests="$*" \
         -v Logs=/var/log/pve/tasks -v Defaults=/etc/vzdump.conf "$awk_backup_failure"
 }

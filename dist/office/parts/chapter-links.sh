@@ -4,7 +4,7 @@
 #   ID LINK CONNECTED                            a link that corosync has loaded, from $link_states
 #   link NAME LINK ADDRESS                       a link in corosync.conf; $corosync_links lacks the first word
 #   nodelist.node.N.ringLINK_addr ... ADDRESS    a link in the configuration that corosync runs with
-# CHAPTER links 0be394f174fd91668fc1ceff1863d8404b0e5dbff63dea7c82649b917131fa2b
+# CHAPTER links dd953bfcf5bec38bf5643019df09c6c6cf67bc1cc70014d41354d6efceafd1ed
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
@@ -58,9 +58,12 @@ are_links_up() {
 are_links_loaded() {
     look_member
     actual=''
-    # are_links_up reports a corosync that is not running.
-    loaded_nodelist=$(corosync-cmapctl nodelist.node. 2>/dev/null) || return 0
     ask_once read_link_states || link_states=''
+    if ! loaded_nodelist=$(run_query corosync-cmapctl nodelist.node.); then
+        # are_links_up reports a corosync that is not running.
+        if [ -z "$link_states" ]; then accept_failed_queries; fi
+        return 0
+    fi
     actual=$({
         read_members
         printf '%s\n' "$loaded_nodelist" "$link_states"

@@ -1,11 +1,11 @@
 # get_pinned_kernel: prints the release that is pinned permanently, if any (pin_kernel in proxmox-boot-tool).
 get_pinned_kernel() {
-    head -n 1 /etc/kernel/proxmox-boot-pin 2>/dev/null
+    query_file /etc/kernel/proxmox-boot-pin | head -n 1
 }
 
 # get_next_boot_pin: prints the release that is pinned for the next boot only, if any. It takes precedence.
 get_next_boot_pin() {
-    head -n 1 /etc/kernel/next-boot-pin 2>/dev/null
+    query_file /etc/kernel/next-boot-pin | head -n 1
 }
 
 # is_kernel_installed RELEASE: returns whether it has an image and an initramfs.

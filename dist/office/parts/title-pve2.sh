@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6bba965d8050cb03a7f37297f65956994df098afdb03c25fc41b00adc6a84cd8'
+digest='42fee24507b55cf0fc9c4435a557b57ed0fcc8235050f91dc5eeb3253d5affe5'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

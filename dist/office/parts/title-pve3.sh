@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e316da156907648d018dcfff4e14e6d555d91f9ecb7264731ee19f52b28d85f6'
+digest='7923a94667388999d5d2741cff7a4a94a1b7bcb4dc7fb17cc49d105ba3f822f0'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -105,7 +105,7 @@ HAS_HA = succeeding("has_ha") + trace("suspend_ha")
 HAS_CEPH = succeeding("has_ceph") + answer(list_osd_map="flags sortbitwise")
 NEW_PINS = succeeding("has_outdated_link_files")
 # A directory cannot be read, even by root.
-UNREADABLE = 'watch_queries; {}() {{ query_file "$lock_dir"; }}\n'
+UNREADABLE = ': >"$lock_dir/../.members"; watch_queries; {}() {{ query_file "$lock_dir"; }}\n'
 
 
 @for_cases(
