@@ -114,7 +114,7 @@ UNREADABLE = ': >"$lock_dir/../.members"; watch_queries; {}() {{ query_file "$lo
     UpdateCase("unknown votes", DONE, ["suspend_ha", "reboot"], HAS_HA, "corosync-quorumtool"),
     UpdateCase("single node", DONE, ["reboot"], HAS_HA + answer(list_nodes="pve1")),
     UpdateCase("unknown Ceph flags", FAILED, state=HAS_CEPH + failing("list_osd_map"), files=STILL_LOCKED),
-    UpdateCase("unknown HA", FAILED, state=UNREADABLE.format("read_ha_resources"), text="Is a directory"),
+    UpdateCase("unknown HA", FAILED, state=UNREADABLE.format("has_ha"), text="Is a directory"),
     UpdateCase("noout", FAILED, ["set noout"], HAS_CEPH, "ceph"),
     UpdateCase("new pins", DONE, ["update-initramfs", "reboot"], NEW_PINS),
     UpdateCase("initramfs", FAILED, ["update-initramfs"], NEW_PINS, "systemd-run"),
