@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4fe9e80868ecfb80d855a3f9c1084287968ca05ce8f23ce43dc6fff90e219cce'
+digest='5f7085deb43f394e555d64fd46478fb447d6f35244743aaec386067a4d890a0e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3298,7 +3298,7 @@ answers_ping() {
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership df919e0146dee280b36993ac5ad27068158a4663bccf18d53c60ed059325f899
+# CHAPTER membership d612480c529cb91de1c1a26c24edbcd060342f51db019200d29f5afc5c1effda
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -3403,6 +3403,7 @@ describe_member_states() {
     if [ -z "$online_members$offline_members" ]; then
         printf '%s\n' 'pve-cluster is stopped, or is not connected to corosync'
     else
+        has_quorum || printf '%s' 'no quorum; ' # mark_outages looks for this start
         printf '%s\n' "online: ${online_members:--}; offline: ${offline_members:--}"
     fi
 }

@@ -107,6 +107,7 @@ describe_member_states() {
     if [ -z "$online_members$offline_members" ]; then
         printf '%s\n' {{ m("cluster.no_members") }}
     else
+        has_quorum || printf '%s' {{ m("cluster.not_quorate") }} # mark_outages looks for this start
         printf '%s\n' {{ m("cluster.member_states", online=v("${online_members:--}"), offline=v("${offline_members:--}")) }}
     fi
 }

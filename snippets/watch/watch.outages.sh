@@ -5,7 +5,7 @@ mark_outages() {
     awk -F '\t' -v OFS='\t' -v node_offline={{ m("watch.offline", name="@NODE@") }} \
         -v link_down={{ m("watch.link_down", link="@LINK@", name="@NODE@") }} \
         -v no_quorum={{ m("watch.no_quorum", node=v("$node")) }} -v no_quorum_help={{ m("watch.no_quorum_do") }} \
-        "$awk_finding_fields$awk_members"'
+        -v not_quorate={{ m("cluster.not_quorate") }} "$awk_finding_fields$awk_members"'
         function fill(text, name, link) {
             gsub(/@NODE@/, name, text)
             gsub(/@LINK@/, link, text)
@@ -20,10 +20,14 @@ mark_outages() {
             }
             return text
         }
+        # Findings stored up to pvegen 0.15.0 have the text of /etc/pve/.members.
+        function is_lost_quorum(found) {
+            return index(found, not_quorate) == 1 || format_members(found) ~ /(^|\n)cluster [^ ]+ 0/
+        }
         function mark(fault) { $TEXT = fault; $FOUND = ""; $KIND = "outage" }
         $ID ~ /^watch[.]up[|]/ { mark(fill(node_offline, substr($ID, index($ID, "=") + 1))) }
         $ID == "links.work" && $FOUND ~ /^[^ ]+: link [0-9]/ { mark(describe_links($FOUND)) }
-        $ID ~ /^cluster[.]in_quorum[|]/ && format_members($FOUND) ~ /(^|\n)cluster [^ ]+ 0/ {
+        $ID ~ /^cluster[.]in_quorum[|]/ && is_lost_quorum($FOUND) {
             mark(no_quorum)
             $HELP = no_quorum_help
         }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4fe9e80868ecfb80d855a3f9c1084287968ca05ce8f23ce43dc6fff90e219cce'
+digest='5f7085deb43f394e555d64fd46478fb447d6f35244743aaec386067a4d890a0e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='42fee24507b55cf0fc9c4435a557b57ed0fcc8235050f91dc5eeb3253d5affe5'
+digest='afea028e9125d75394f8c93a2e7395745c17222d27469f7a254f2f4cb4dee777'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
