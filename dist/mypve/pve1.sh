@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='52be2aaf453f8e969b3709a3aad2dd0cc294873647ffa2b195f9d57cf2093845'
+digest='2021b6d0eab84b15683f9369bb42c40e05102c755652bf50a31227627fc05c5e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -7864,7 +7864,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet db16e392c43b86c7bfc456e1d3f3fce83f4334634dfabec780f488835cee48e7
+# RUNTIME 0.16.0 etcnet 86ba4ca8568c13219da8948d26b9090eb2f5c9b2cde540edf8a75789baac8a4f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -26488,6 +26488,7 @@ read_removed_access() {
     if [ ! -f "$removal_names" ] && [ ! -f "$removal_dates" ]; then return 0; fi
     [ -f "$removal_names" ] || removal_names=/dev/null
     [ -f "$removal_dates" ] || removal_dates=/dev/null
+    # shellcheck disable=SC2016 # awk text
     run_query awk "$awk_access_items"'
         list_time != "" { $1 = list_time }
         NF == 3 && $1 ~ /^[0-9]+$/ && is_access_item($2, $3) && !seen[$2, $3]++

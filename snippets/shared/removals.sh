@@ -20,6 +20,7 @@ read_removed_access() {
     if [ ! -f "$removal_names" ] && [ ! -f "$removal_dates" ]; then return 0; fi
     [ -f "$removal_names" ] || removal_names=/dev/null
     [ -f "$removal_dates" ] || removal_dates=/dev/null
+    # shellcheck disable=SC2016 # awk text
     run_query awk "$awk_access_items"'
         list_time != "" { $1 = list_time }
         NF == 3 && $1 ~ /^[0-9]+$/ && is_access_item($2, $3) && !seen[$2, $3]++

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5f7085deb43f394e555d64fd46478fb447d6f35244743aaec386067a4d890a0e'
+digest='08628f4cb60bb076958f953e2f6a38feb1abc7978985d527bf31b646fe6c95c7'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
