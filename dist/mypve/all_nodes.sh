@@ -2708,7 +2708,9 @@ write_report() {
     print_progress_line 'Writing the report ...'
     if [ -z "$is_interrupted" ]; then
         fetch_facts
-        run_in_parallel fetch_package_data "${reached_nodes:-$selected_nodes}"
+        # A first run may be refused after its logins, before any node has got its script.
+        contacted_nodes=$(keep_words "$described_nodes" "$selected_nodes $outside_nodes")
+        run_in_parallel fetch_package_data "${reached_nodes:-$contacted_nodes}"
     fi
     print_progress_line ''
     # The new report may replace the reviewed one. A repeated apply --plan must find the same plans, and no others.

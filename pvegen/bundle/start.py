@@ -33,7 +33,7 @@ def render_start_here(manifest: Manifest) -> str:
     """Returns the text of START-HERE.txt. Commands break only before an option, so long names may exceed the width."""
     alone = len(manifest.order) == 1
     lines = _format_opening(_format("start_title", cluster=manifest.cluster), _format("start_first_day"))
-    if packages := _list_described_packages(manifest):
+    if packages := list_packages_in_manifest(manifest):
         lines += [*_wrap_paragraph(_format("start_packages", names=", ".join(packages))), ""]
     lines += [_format("start_whole"), ""]
     lines += _format_step("start_whole_do", MOUNT, *list_unpack_commands(manifest.cluster))
@@ -70,7 +70,7 @@ def render_start_here(manifest: Manifest) -> str:
     return "\n".join(lines)
 
 
-def _list_described_packages(manifest: Manifest) -> list[str]:
+def list_packages_in_manifest(manifest: Manifest) -> list[str]:
     """Returns the packages that the description installs on any node."""
     description = manifest.stated or {}
     tables = [description, *description.get("node", ())]

@@ -1,4 +1,4 @@
-"""`pvegen medium`: turns the report of a cluster into the medium for its next update."""
+"""`pvegen medium`: makes the medium for a cluster's next update from its report, or that for a first visit."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.describe.model.kinds_cluster import MIRROR, SOURCE, PackageRepository
 from pvegen.medium import medium_error, medium_message
 from pvegen.medium.creation import Request, create_medium
+from pvegen.medium.first_visit import assume_empty_nodes, has_described_packages
 from pvegen.medium.package_data import NodeData, parse_package_data
 from pvegen.medium.repositories import Mirrors
 from pvegen.messages import errors
@@ -57,8 +58,17 @@ def _parse_mount(_context: click.Context, _option: click.Parameter, path: str) -
 
 
 @click.command("medium")
-@click.argument("report", type=options.FILE_PATH)
+@click.argument("reports", nargs=-1, type=options.FILE_PATH, metavar="[REPORT]")
 @click.argument("folder", type=options.FOLDER_PATH, metavar="DIR")
+@click.option("--first-visit", is_flag=True, help="Without REPORT: only the described packages, with all dependencies.")
+@click.option(
+    "--keyring",
+    "keyrings",
+    multiple=True,
+    type=options.FILE_PATH,
+    metavar="FILE",
+    help="With --first-visit: a vendor's public keys; can be repeated.",
+)
 @click.option("--system", metavar="URL", callback=_parse_mirror, help="A mirror of Debian.")
 @click.option("--security", metavar="URL", callback=_parse_mirror, help="Default: that URL, with -security added.")
 @click.option("--proxmox", metavar="URL", callback=_parse_mirror, help="The Proxmox VE repository.")
@@ -80,8 +90,11 @@ def _parse_mount(_context: click.Context, _option: click.Parameter, path: str) -
 @click.option("--mount", default="/usb", metavar="PATH", callback=_parse_mount, help="DIR on the nodes. Default: /usb.")
 @click.option("--description", type=options.FILE, default=DEFAULT, metavar="FILE", help="Default: cluster.toml.")
 def command(
-    report: Path,
+    reports: tuple[Path, ...],
     folder: Path,
+    *,
+    first_visit: bool,
+    keyrings: tuple[Path, ...],
     repository: dict[str, str],
     auth: tuple[Path, ...],
     mount: str,
@@ -91,11 +104,16 @@ def command(
     """Download the packages that air-gapped nodes need.
 
     REPORT is that of a bundle's run, or of `pvegen update --report`. For a node that has yet to join, it is the file
-    NODE.packages with the output of `sh update.sh package-data`. DIR is the mounted medium. A described HTTP mirror
-    needs no option. After a failure or Ctrl+C, run the same command again.
+    NODE.packages with the output of `sh update.sh package-data`. A new site needs none: use --first-visit. DIR is the
+    mounted medium. A described HTTP mirror needs no option. After a failure or Ctrl+C, run the same command again.
 
     Exit status: 0 the medium is complete; 4 the report lacks a node; 1 it has failed.
     """
+    # A forgotten report must not replace the medium of an update.
+    if len(reports) != (0 if first_visit else 1):
+        raise click.UsageError(medium_message("report_or_first_visit"))
+    if keyrings and not first_visit:
+        raise click.UsageError(medium_message("keyring_with_report"))
     targets = Targets()
     view = load_description_or_exit(description, targets)
     target = targets.load(view.description.cluster.target)
@@ -103,16 +121,24 @@ def command(
         raise medium_error("unsupported", target=target.name)
     if unknown := sorted(repository.keys() - {entry.name for entry in view.description.packages.repository}):
         raise click.UsageError(medium_message("unknown_repository", name=unknown[0]))
+    if first_visit and not has_described_packages(view):
+        print_wrapped(medium_message("not_needed"))
+        return 0
     if not shutil.which("apt-get"):
         raise medium_error("no_apt", folder=shlex.quote(f"{folder.absolute()}:/medium"))
-    is_for_one_node = report.suffix == _NODE_SUFFIX and load_report(report) is None
-    nodes = [_read_node(report, view)] if is_for_one_node else _read_nodes(report, view)
+    is_for_one_node = not first_visit and reports[0].suffix == _NODE_SUFFIX and load_report(reports[0]) is None
+    if first_visit:
+        nodes = assume_empty_nodes(view, target, keyrings)
+    elif is_for_one_node:
+        nodes = [_read_node(reports[0], view)]
+    else:
+        nodes = _read_nodes(reports[0], view)
     if not folder.is_dir():
         raise medium_error("no_folder", path=folder)
 
     mirrors = Mirrors({key: mirror for key, mirror in vendors.items() if mirror}, repository)
     passwords = [normalize_text_bytes(read_limited(path, MAX_KEY_SIZE)) for path in auth]
-    request = Request(folder, mount, mirrors, passwords)
+    request = Request(folder, mount, mirrors, passwords, first_visit)
     # A node's APT reads the medium as an unprivileged user.
     previous_umask = os.umask(0o022)
     try:
@@ -121,6 +147,9 @@ def command(
         os.umask(previous_umask)
 
     names = {"cluster": view.description.cluster.name, "mount": mount}
+    if first_visit:
+        print_wrapped(medium_message("complete_for_first_visit", **names))
+        return 0
     if is_for_one_node:
         print_wrapped(medium_message("complete_for_node", node=nodes[0].name, mount=mount))
         return 0
@@ -134,7 +163,7 @@ def command(
 
 
 def _read_node(path: Path, view: View) -> NodeData:
-    """Returns the data in the file NODE.packages. No report has that of a node outside the cluster."""
+    """Returns the data in the file NODE.packages, for a node that no run of all_nodes.sh has reached."""
     if view.node(path.stem) is None:
         raise medium_error("unknown_node", path=path, nodes=", ".join(node.name for node in view.nodes))
     with path.open("rb") as stream:

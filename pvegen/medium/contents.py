@@ -32,6 +32,8 @@ from pvegen.targets import Target
 _ADVISED_NAMES = ("systemd-boot-efi", "systemd-boot-tools", "grub-efi-amd64", "amd64-microcode", "intel-microcode")
 _ADVISED = ["install", *(f"?exact-name({name})?architecture(amd64)?not(?virtual)" for name in _ADVISED_NAMES)]
 _REINSTALL_GRUB = ["--reinstall", "install", "grub-efi-amd64"]
+# The options of write_apt_options in a node script.
+_INSTALL = ["--no-install-recommends", "-oAPT::Get::Upgrade-By-Source-Package=false", "install"]
 _KEY_FOLDERS = ("./etc/apt/trusted.gpg.d/", "./usr/share/keyrings/")
 
 
@@ -89,13 +91,21 @@ class Contents:
         updated = self._predict(resolver, state, update)
         self._add_advised_packages(resolver, state, updated, is_upgrade=is_upgrade, pin=pin or "")
 
-        # The node script writes the described keys before it installs, which may be before or after the update.
+        # The node script may run before or after the update.
+        self.add_installation(view, node, updated, repositories)
+        if not is_upgrade:
+            with contextlib.suppress(AptFailure):
+                self.add_installation(view, node, state, repositories)
+
+    def add_installation(
+        self, view: View, node: NodeView, state: PackageState, repositories: Sequence[Repository]
+    ) -> None:
+        """Adds the described packages that a node in this state lacks, and the dependencies that it lacks."""
+        # The node script writes the described keys before it installs.
         keys = dict(state.keys) | {repository.keyring: repository.key for repository in repositories if repository.key}
         resolver = self._get_resolver(node.name, state._replace(keys=tuple(keys.items())), repositories)
-        if installation := _format_installation(view, node, updated):
-            self._add(resolver, updated, installation)
-        if not is_upgrade and (installation := _format_installation(view, node, state)):
-            self._add_if_possible(resolver, state, installation)
+        if installation := _format_installation(view, node, state):
+            self._add(resolver, state, installation)
 
     def _add_advised_packages(
         self, resolver: Resolver, state: PackageState, updated: PackageState, *, is_upgrade: bool, pin: str = ""
@@ -105,7 +115,8 @@ class Contents:
         if state.get_version("dkms"):
             commands += [["install", name] for name in _list_header_packages(state, updated, pin)]
         for arguments in commands:
-            self._add_if_possible(resolver, updated, arguments)
+            with contextlib.suppress(AptFailure):
+                self._add(resolver, updated, arguments)
 
     def _get_resolver(self, node: str, state: PackageState, repositories: Sequence[Repository]) -> Resolver:
         identity = (tuple(repositories), state.architectures, state.keys)
@@ -123,10 +134,6 @@ class Contents:
             self._results[question] = resolver.list_packages(state, arguments)
             self.packages.update(self._results[question])
         return self._results[question]
-
-    def _add_if_possible(self, resolver: Resolver, state: PackageState, arguments: Sequence[str]) -> None:
-        with contextlib.suppress(AptFailure):
-            self._add(resolver, state, arguments)
 
     def _predict(self, resolver: Resolver, state: PackageState, arguments: Sequence[str]) -> PackageState:
         question = (resolver, state, *arguments)
@@ -178,4 +185,4 @@ def _format_installation(view: View, node: NodeView, state: PackageState) -> lis
     install, remove = list_described_packages(view, node)
     missing = [name for name in install if not state.get_version(name)]
     unwanted = [f"{name}-" for name in remove if state.get_version(name)]
-    return ["--no-install-recommends", "install", *missing, *unwanted] if missing else None
+    return [*_INSTALL, *missing, *unwanted] if missing else None

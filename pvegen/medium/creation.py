@@ -29,12 +29,16 @@ from pvegen.targets import Target
 
 
 class Request(NamedTuple):
-    """The medium's folder here, its path on the nodes, the mirrors, and the contents of password files for APT."""
+    """The medium's folder here, its path on the nodes, the mirrors, and the contents of password files for APT.
+
+    The medium for a first visit has only the described packages, and no updates.
+    """
 
     folder: Path
     mount: str
     mirrors: Mirrors
     passwords: Sequence[bytes]
+    is_first_visit: bool = False
 
 
 class _Route(NamedTuple):
@@ -48,7 +52,7 @@ class _Route(NamedTuple):
 
 def create_medium(view: View, target: Target, older: Target, nodes: Sequence[NodeData], request: Request) -> None:
     """Writes the medium. Raises UserError."""
-    outdated = [node for node in nodes if _needs_upgrade(node, target, older)]
+    outdated = [node for node in nodes if not request.is_first_visit and _needs_upgrade(node, target, older)]
     old = select_vendor_repositories(view, older, outdated, request.mirrors) if outdated else []
     new = select_vendor_repositories(view, target, nodes, request.mirrors)
 
@@ -63,7 +67,7 @@ def create_medium(view: View, target: Target, older: Target, nodes: Sequence[Nod
     with lock_folder(request.folder), _create_work_folder() as work:
         require_own_folders(request.folder, {repository.release for repository in (*old, *new)}, cluster)
         online = _create_online_apt(work / "online", routes, request.passwords)
-        contents, copied = _find_contents(view, target, routes, work, online)
+        contents, copied = _find_contents(view, target, routes, work, online, is_first_visit=request.is_first_visit)
         source_files = {
             f"{folder}/{SOURCE_FILE}": _format_sources(_select_copies(repositories, copied), request.mount)
             for folder, repositories in _list_source_folders(routes, old, new)
@@ -136,7 +140,7 @@ def _create_online_apt(folder: Path, routes: Sequence[_Route], passwords: Sequen
 
 
 def _find_contents(
-    view: View, target: Target, routes: Sequence[_Route], work: Path, online: Apt
+    view: View, target: Target, routes: Sequence[_Route], work: Path, online: Apt, *, is_first_visit: bool
 ) -> tuple[Contents, dict[Repository, Repository]]:
     """Returns the needed packages, and a map from each requested repository to the same one as it was copied.
 
@@ -148,7 +152,7 @@ def _find_contents(
     def download_indexes(repositories: list[Repository]) -> dict[Repository, Repository]:
         node_keys = [keyring for state in states.values() for _, keyring in state.keys]
         described_keys = [repository.key or repository.mirror_key for repository in repositories]
-        online.trust(node_keys + [key for key in described_keys if key])
+        online.trust(key for key in (*node_keys, *described_keys) if key)
         return copy_indexes(online, dict.fromkeys(repositories), work / "copy")
 
     # The last updates of the old release may bring the keys for the new one.
@@ -164,7 +168,10 @@ def _find_contents(
         name = route.node.name
         with _report_stage("resolving", name):
             copies = _select_copies(route.new, copied)
-            contents.add_last_stage(view, target, route.node, states[name], copies, is_upgrade=bool(route.old))
+            if is_first_visit:
+                contents.add_installation(view, route.node, states[name], copies)
+            else:
+                contents.add_last_stage(view, target, route.node, states[name], copies, is_upgrade=bool(route.old))
     return contents, copied
 
 

@@ -54,7 +54,8 @@ write_apt_options() {
     other_apt_proxy=$(locate_undescribed_apt_proxy "${described_proxy:-}" "$apt_dir/etc")
     authorities_option=$(write_apt_authorities) || return 1
     (umask 077 && true >"$apt_dir/apt.conf") || return 1 # the proxy may have a password
-    # The hooks of "update" would change the node. By default, a simulation writes to /var/log/apt.
+    # The hooks of "update" would change the node. By default, a simulation writes to /var/log/apt, and APT also
+    # upgrades the installed packages from a new package's source (pkgDepCache::MarkInstall).
     cat >"$apt_dir/apt.conf" <<END
 Dir::Etc::SourceList "$apt_dir/etc/sources.list";
 Dir::Etc::SourceParts "$apt_dir/etc/sources.list.d/";
@@ -71,6 +72,7 @@ APT::Install-Recommends "false";
 APT::Install-Suggests "false";
 APT::Get::AutomaticRemove "false";
 APT::Get::Purge "false";
+APT::Get::Upgrade-By-Source-Package "false";
 DPkg::Lock::Timeout "60";
 DPkg::Use-Pty "false";
 DPkg::Options { "--force-confdef"; "--force-confold"; };

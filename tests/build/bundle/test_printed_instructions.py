@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.change_support import describe_cluster
+from helpers.messages import has_command_message
 from helpers.runbook_support import extract_section
 
 from pvegen.build import build_clusters
@@ -85,6 +86,21 @@ def test_adding_a_node_takes_one_visit(tmp_path: Path, old_tables: str, apply_al
     (_, admission), join, finish = list_visits(own_console)
     assert "sh pve1.sh admit" in admission
     assert (join, finish) == (("pve4", ["sh pve4.sh apply --ask"]), ("pve1", ["sh pve1.sh close"]))
+
+
+@pytest.mark.parametrize(
+    ("target", "packages", "has_medium"), [("pve-9", "nut", True), ("pve-9", "", False), ("alt-p11", "nut", False)]
+)
+def test_bundle_says_when_a_medium_is_needed(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], target: str, packages: str, has_medium: bool
+) -> None:
+    text = workstation.describe_small_cluster(target=target) + f"[packages]\ninstall = {packages.split()}\n"
+    view = workstation.load_view_from_text(text, tmp_path)
+    build_clusters([view], tmp_path / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
+    assert run(["bundle", str(tmp_path / "dist/small"), "-o", str(tmp_path)]) == 0
+    output = capsys.readouterr().out
+    assert has_command_message(output, "bundle", "next_packages") == bool(packages)
+    assert ("pvegen medium --first-visit DIR" in output) == has_medium
 
 
 def test_a_standalone_node_creates_the_cluster_before_another_joins(tmp_path: Path) -> None:

@@ -211,7 +211,7 @@ def test_the_prerequisites_name_the_described_packages_and_their_medium(tmp_path
     text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]) + packages
     runbook = get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path)))
     prerequisites = extract_section(runbook, "Prerequisites")
-    assert ("`corosync-qdevice`" in prerequisites) == ("`pvegen medium`" in prerequisites) == bool(packages)
+    assert ("`corosync-qdevice`" in prerequisites) == ("medium --first-visit" in prerequisites) == bool(packages)
 
 
 def test_one_console_comes_first_and_otherwise_each_node_is_visited_once() -> None:

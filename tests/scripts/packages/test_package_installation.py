@@ -16,6 +16,7 @@ from lab import packages
 from sandbox import Sandbox
 from sandbox.base import get_base_root
 
+from pvegen.main import run
 from scripts import support
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.needs("gpg")]
@@ -231,6 +232,27 @@ def test_a_plan_with_a_medium_is_applied_from_another_path(node: Node, tmp_path:
     box.run("mv /usb /stick").check()
     support.apply(box, *options).expect(0)
     assert node.is_installed("carried")
+
+
+def test_a_node_installs_from_the_medium_for_a_first_visit(node: Node, tmp_path: Path) -> None:
+    lines, mirror, stick = 'install = ["visitor"]', tmp_path / "mirror", tmp_path / "stick"
+    medium_support.publish(mirror / "debian", "trixie", "main", "vendor", ["luggage 1"])
+    medium_support.publish(mirror / "debian-security", "trixie-security", "main", "vendor", [])
+    medium_support.publish(mirror / "pve", "trixie", "pve-no-subscription", "vendor", ["visitor 1; Depends: luggage"])
+    key = medium_support.create_key("vendor")[0]
+    (tmp_path / "key").write_bytes(key)
+    (tmp_path / "cluster.toml").write_text(f"{NODE}[packages]\n{lines}\n")
+    stick.mkdir()
+    options = [f"--description={tmp_path}/cluster.toml", f"--keyring={tmp_path}/key"]
+    options += [f"--system=file://{mirror}/debian", f"--proxmox=file://{mirror}/pve"]
+    assert run(["medium", "--first-visit", str(stick), *options]) == 0
+
+    for name, data in workstation.read_tree(stick).items():
+        node.box.put(f"/first/{name}", data)
+    for keyring in (medium_support.DEBIAN_KEYRING, medium_support.PROXMOX_KEYRING):
+        node.box.put(f"/{keyring}", key)
+    node.run(lines, "apply", "--only", "install", "--medium", "/first").expect(0)
+    assert node.is_installed("visitor") and node.is_installed("luggage")
 
 
 def test_a_failed_installation_names_the_repair_and_survives_a_rollback(node: Node) -> None:

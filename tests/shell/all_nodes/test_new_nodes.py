@@ -92,6 +92,19 @@ def test_no_cluster_is_created_unless_every_node_is_seen_outside_one(
     assert fresh.list_events() == ["login pve2 no"]
 
 
+@pytest.mark.parametrize(
+    ("path", "text"),
+    [("/srv/pve2.plan", "exit 78"), ("/srv/pve2.identity", "pve1")],
+    ids=["refused plan", "refused before the scripts are copied"],
+)
+def test_a_refused_first_run_reports_the_package_data_of_every_reached_node(
+    fresh: Console, path: str, text: str
+) -> None:
+    fresh.write(path, text)
+    assert fresh.call("apply", OUTSIDE).status == 1 and not fresh.list_events("apply")
+    assert {"pve1.packages", "pve2.packages"} <= set(fresh.list_report())
+
+
 def test_a_failed_login_is_not_taken_for_an_existing_cluster(fresh: Console) -> None:
     fresh.write("/srv/pve2.state", "Permission denied.\n")
     output = fresh.call("apply", OUTSIDE).output

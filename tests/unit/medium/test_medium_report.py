@@ -137,6 +137,8 @@ def test_a_described_http_mirror_needs_no_option_and_an_option_overrides_it(tmp_
         ("invalid_url", "pve-9", b"", ["--repository", "vendor"], 2),
         ("invalid_mount", "pve-9", b"", ["--mount", "/my usb"], 2),
         ("unknown_repository", "pve-9", b"", ["--repository", "vendor=file:///nonexistent"], 2),
+        ("report_or_first_visit", "pve-9", b"", ["--first-visit"], 2),
+        ("keyring_with_report", "pve-9", b"", ["--keyring", "report"], 2),
         ("no_apt", "pve-9", b"", [], 1),
     ],
     ids=lambda value: value if isinstance(value, str) else "",
