@@ -216,6 +216,8 @@ def _prepare_node(box: Sandbox, entry: Entry) -> None:
     if description["cluster"].get("subscription"):
         _add_subscription_shop(box)
     box.run(f"set -e\n{entry.prepare}").check()
+    # verify doubts a daemon that is older than its modules.
+    box.run("systemctl restart pvedaemon").check()
 
 
 def _add_packages_and_units(box: Sandbox, description: Table) -> None:

@@ -147,6 +147,8 @@ def _remove(words: list[str]) -> None:
         if storages.pop(words[0], None) is None:
             die(f"delete storage failed: storage '{words[0]}' does not exist\n")
         _write(storages)
+        # on_delete_hook in PVE::Storage::PBSPlugin, CIFSPlugin and ESXiPlugin
+        (command.PVE / f"priv/storage/{words[0]}.pw").unlink(missing_ok=True)
     removal.remove_storage_access(words[0])
 
 
