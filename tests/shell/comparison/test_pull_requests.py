@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import re
 import shutil
 from pathlib import Path
 
@@ -115,9 +114,7 @@ def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     repository.commit()
     _, _, visible = measure_last_commit(repository, f"an upgrade from {released}")
     assert f"\n+pvegen {__version__}\n" in visible
-    # Each node's summary has lines that were in its own part.
-    assert len(re.findall(r"\ndiff --git (?!\S+summary)", visible)) < 12
-    assert len(re.findall(r"\ndiff --git \S+summary", visible)) == 3
+    assert visible.count("\ndiff --git ") < 12
     repository.pvegen("diff", "--since", "main~", "--exit-code", status=EXIT_CHANGES)
     assert "nothing changes on any node" in repository.pvegen("diff", "--since", "main", "--exit-code")
 
