@@ -197,7 +197,7 @@ def test_a_partly_delivered_runbook_replaces_no_further_file(console: Console, p
 
 def test_a_cut_off_upload_keeps_the_old_file(console: Console) -> None:
     console.write("/root/file", "old")
-    console.mock("cat", "head -c 1")
+    console.mock("cat", 'if [ "$#" = 0 ]; then head -c 1; else sed "" "$@"; fi')
     assert console.run_functions(f"put_file pve2 /root/file {BUNDLE}/pve2.sh").status == 1
     assert [path.read_text() for path in console.get_path("/root").iterdir()] == ["old"]
 
