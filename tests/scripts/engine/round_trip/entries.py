@@ -36,6 +36,7 @@ class Entry:
     files: dict[str, str] = field(default_factory=dict)
     kernel: str = ""
     faults: list[str] = field(default_factory=list)
+    is_manual: bool = False
     has_effect: bool = True
 
     def describe_before(self) -> Table:

@@ -30,7 +30,7 @@ from scripts.ceph_support import install_ceph
 from scripts.disks_support import install_mock_disks
 from scripts.firewall_support import ON_TRIAL
 from scripts.nodes import GATEWAY, Nodes, get_root_key
-from scripts.plan_support import apply_plan, make_plan
+from scripts.plan_support import PLAN, make_plan
 from scripts.qdevice_support import install_qdevice
 
 from .entries import Entry, Table, format_description
@@ -99,7 +99,7 @@ class Site(Nodes):
         for name in dict.fromkeys(list_requested_secrets(output)):
             self._give_secret(name)
         if " - firewall # TODO" in output:
-            self._confirm_firewall()
+            self._apply_on_trial("--only", "firewall")
         if _list_tasks(output):
             output = self._apply_everywhere()
         return _list_tasks(output)
@@ -108,18 +108,20 @@ class Site(Nodes):
         """Applies a description through confirmed plans, and returns the IDs of the failures of verify."""
         self.rebuild(_fill_placeholders(format_description(description)))
         for name, box in self.node.items():
-            make_plan(box, path=f"/root/{name}.sh")
-            apply_plan(box, path=f"/root/{name}.sh").expect(0)
+            if "\nmark on-trial\n" in make_plan(box, path=f"/root/{name}.sh"):
+                self._apply_on_trial("--plan", PLAN)
+            else:
+                self.apply(name, "--plan", PLAN).expect(0)
             self.wait_for_replication()
         return [fault for name in self.node for fault in self.verify(name).failure_ids]
 
     def _apply_everywhere(self) -> str:
         return "".join(self.apply(name).expect(0).stdout for name in self.node)
 
-    def _confirm_firewall(self) -> None:
-        """Applies the firewall on a terminal, and confirms it from a new login."""
+    def _apply_on_trial(self, *options: str) -> None:
+        """Runs apply on a terminal, and confirms its firewall from a new login."""
         with ThreadPoolExecutor() as pool:
-            running = pool.submit(self.apply, "pve1", "--only", "firewall", answers={})
+            running = pool.submit(self.apply, "pve1", *options, answers={})
             self["pve1"].run(ON_TRIAL, timeout=120).check()
             self.call("pve1", "confirm").expect(0)
             running.result().expect(0)

@@ -33,7 +33,8 @@ def test_deleting_an_entry_leaves_only_what_the_manual_lists(entry: Entry, tmp_p
         pytest.skip(f"this kernel has no {entry.kernel}")
     with open_site(entry, tmp_path) as site:
         before = read_state(site)
-        assert site.add_entry(entry.describe_after()) == []
+        tasks = site.add_entry(entry.describe_after())
+        assert bool(tasks) == entry.is_manual, tasks
         assert bool(list_differences(before, read_state(site))) == entry.has_effect
         assert site.delete_entry(entry.describe_deleted()) == entry.faults
         left = filter_unexplained(list_differences(before, read_state(site)), entry.list_keys())
