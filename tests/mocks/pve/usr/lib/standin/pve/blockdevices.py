@@ -73,6 +73,12 @@ def wipefs(words: list[str]) -> None:
         return
     assert words[:2] == ["-n", "-p"], words
     if not Path(words[2]).exists():
+        # Not every partition and volume that lsblk lists has a device file here.
+        rows = [row for device, _ in list_disks() for row in _list_rows(device)]
+        if listed := [row for row in rows if row["NAME"] == Path(words[2]).name]:
+            if listed[0].get("FSTYPE"):
+                print(f"0x438,fsckvb-VIyd,,{listed[0]['FSTYPE']}")
+            return
         die(f"wipefs: error: {words[2]}: probing initialization failed: No such file or directory\n", 1)
     disk = read_disk(words[2])
     if "partitions" in disk:
