@@ -34,6 +34,7 @@ class Entry:
     prepare: str = ""
     nodes: int = 0
     files: dict[str, str] = field(default_factory=dict)
+    skip: str = ""
     kernel: str = ""
     faults: list[str] = field(default_factory=list)
     is_manual: bool = False
