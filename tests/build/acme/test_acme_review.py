@@ -102,7 +102,8 @@ def test_a_script_has_only_the_code_that_it_uses(second: str, tables: str, share
 )
 def test_the_firewall_lets_the_http_challenge_in(second: str, allow: str, rules: list[str]) -> None:
     script = build(describe(second, f"{ACCOUNT}{PLUGIN}{FIREWALL}allow = {allow}\n"))["pve1"]
-    assert re.findall(r"'IN ACCEPT ([^']* 80)'", script) == rules
+    own_part = script.partition("\n# =====")[0]
+    assert re.findall(r"'IN ACCEPT ([^']* 80)'", own_part) == rules
 
 
 def test_show_has_all_acme_tables(tmp_path: Path) -> None:
@@ -116,10 +117,9 @@ def test_show_has_all_acme_tables(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("old", "new", "risk", "run"),
     [
-        # The first node's script lists the joining nodes that have ACME domains, to recognize an existing cluster.
-        (describe(), describe(BY_HTTP), "acme_order", ["pve1", "pve2"]),
+        (describe(), describe(BY_HTTP), "acme_order", ["pve2"]),
         (describe(BY_HTTP + BY_DNS), describe(BY_HTTP), "acme_order", ["pve2"]),
-        (describe(BY_DNS), describe(), "left", ["pve1"]),
+        (describe(BY_DNS), describe(), "left", []),
         (describe(BY_HTTP), describe(BY_HTTP + "acme.order = false\n"), "left", []),
         (describe(), describe(tables=ACCOUNT + EXAMPLE_CA + PLUGIN), "trusted_ca", ["pve1", "pve2"]),
         (describe(tables=ACCOUNT + EXAMPLE_CA), describe(tables=ACCOUNT), "left", []),

@@ -41,6 +41,7 @@ storage = [
 ]
 file = [
     { path = "/etc/nut/upsd.users", content = "password = Vq7-harbour-Lk29\n" },
+    { path = "/etc/site.conf", mode = "0600", content = "level = 3\n" },
     { path = "/etc/motd", content = "Welcome to {{ node.name }}\n" },
     { path = "/etc/default/smartmontools", lines = { "smartd_opts=" = "--interval=1800" } },
     { path = "/etc/cron.d/a.b", mode = "0664", owner = "backup", source = "jobs" },
