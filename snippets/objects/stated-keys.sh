@@ -22,17 +22,14 @@ expect_stated_key() {
     case ${described_objects:-}$line_break in
         *"imported key/$stated_subject/${stated_key##*.}$line_break"*) was_unsafe=${was_unsafe:-imported} ;;
     esac
-    if [ -n "$stated_value" ]; then
-        kept_value=$stated_value
+    if [ -n "$stated_value" ] && ! is_safe_value "$stated_key" "$stated_value"; then
+        if [ -z "$was_unsafe" ] && is_applying; then record_unsafe_key "$stated_line"; fi
     elif [ -z "$was_unsafe" ] || ! kept_value=$("$@"); then
         return 0
-    fi
-    if is_safe_value "$stated_key" "$kept_value"; then
-        if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
+    elif is_safe_value "$stated_key" "$kept_value"; then
+        if is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
         report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
-    elif [ -z "$was_unsafe" ] && is_applying; then
-        record_unsafe_key "$stated_line"
     fi
 }
 

@@ -67,13 +67,12 @@ def test_a_files_deleted_attribute_is_judged_by_the_access_that_it_gives(
     assert run(tmp_path, "verify", f"{judge} '' ''") == [f"stated.unsafe|subject=/file|key={unsafe}"] * bool(unsafe)
 
 
-def test_a_described_safe_value_ends_the_record(tmp_path: Path) -> None:
-    judge = "expect_stated_key zfs/{} dataset.sync '{}' echo disabled\n"
-    run(tmp_path, "apply", judge.format("a", "disabled") + judge.format("b", "disabled"))
-    run(tmp_path, "apply", judge.format("a", "standard"))
-    assert run(tmp_path, "verify", judge.format("a", "") + judge.format("b", "")) == [
-        "stated.unsafe|subject=zfs/b|key=sync"
-    ]
+def test_the_record_ends_only_once_the_node_has_a_safe_value(tmp_path: Path) -> None:
+    judge = "expect_stated_key zfs/{} dataset.sync '{}' echo {}\n"
+    run(tmp_path, "apply", judge.format("a", "disabled", "standard") + judge.format("b", "disabled", "standard"))
+    run(tmp_path, "apply", judge.format("a", "standard", "standard") + judge.format("b", "standard", "disabled"))
+    deleted = judge.format("a", "", "disabled") + judge.format("b", "", "disabled")
+    assert run(tmp_path, "verify", deleted) == ["stated.unsafe|subject=zfs/b|key=sync"]
 
 
 def test_each_key_with_safe_values_is_kept_and_judged_by_a_step() -> None:
