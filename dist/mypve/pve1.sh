@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2021b6d0eab84b15683f9369bb42c40e05102c755652bf50a31227627fc05c5e'
+digest='248766b1d7d8ce56ee8ceb7921d8e962aee9b0e3413b227de509334b9549cfec'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -6204,7 +6204,7 @@ activate_sdn_drafts() {
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys 6dce79f3c825d145b14e8c95c34a735f927dd18aa07023fa91e552ceee1253ea
+# CHAPTER stated-keys 97b84b081c0d6e3eca645ca95ea572bea0c5132e8d3159304195199308adb45b
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -6224,17 +6224,14 @@ expect_stated_key() {
     case ${described_objects:-}$line_break in
         *"imported key/$stated_subject/${stated_key##*.}$line_break"*) was_unsafe=${was_unsafe:-imported} ;;
     esac
-    if [ -n "$stated_value" ]; then
-        kept_value=$stated_value
+    if [ -n "$stated_value" ] && ! is_safe_value "$stated_key" "$stated_value"; then
+        if [ -z "$was_unsafe" ] && is_applying; then record_unsafe_key "$stated_line"; fi
     elif [ -z "$was_unsafe" ] || ! kept_value=$("$@"); then
         return 0
-    fi
-    if is_safe_value "$stated_key" "$kept_value"; then
-        if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
+    elif is_safe_value "$stated_key" "$kept_value"; then
+        if is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
         report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
-    elif [ -z "$was_unsafe" ] && is_applying; then
-        record_unsafe_key "$stated_line"
     fi
 }
 

@@ -95,7 +95,8 @@ def remove_values(review: str) -> str:
     for line in review.split("\n"):
         start = re.match(r" *- (`+)(?!`).*?(?<!`)\1(?!`)[^`]*", line)
         if start and start.end() < len(line) and (len(line) > 500 or start[0].endswith(", with ")):
-            line = f"{start[0]}..."
+            # The added items of a list follow its removed ones.
+            line = f"{start[0]}...{'; now with ...' if '; now with `' in line else ''}"
         lines.append(line)
     return "\n".join(lines)
 
@@ -128,6 +129,12 @@ def list_shorter_versions(review: str) -> Iterator[str]:
         yield shorten_lists(review, limit)
 
 
+def keep_headings(section: str) -> str:
+    """Returns each heading of a section once. A section of several clusters starts with their names."""
+    headings = re.findall(r"(?m)^\*\*(?:(?:All|\d+ of) \d+ clusters: .*|.{,300})$", section)
+    return "\n\n".join(dict.fromkeys(headings))
+
+
 def fit_review(review: str) -> str:
     """Returns the review, or else the longest version that fits into a comment."""
     if len(review.encode()) <= MAX_BYTES:
@@ -137,7 +144,7 @@ def fit_review(review: str) -> str:
         if len(version.encode()) <= MAX_BYTES:
             break
     else:
-        version = "\n\n".join(dict.fromkeys(re.findall(r"(?m)^\*\*.{,300}$", version)))
+        version = "\n\n".join(map(keep_headings, version.split("\n---\n")))
     return "\n\n".join([title, SHORTENED, version])
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import shlex
 import sys
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -24,6 +24,7 @@ from pvegen.comparison.baseline import (
     load_built_baseline,
     load_description_at_revision,
 )
+from pvegen.comparison.built_folder import open_built_folder
 from pvegen.comparison.change_report import format_diff_markdown, format_diff_text
 from pvegen.comparison.compare import Comparison, compare_clusters
 from pvegen.comparison.deleted_keys import list_deleted_keys
@@ -44,7 +45,7 @@ from pvegen.describe.load import DEFAULT, LoadResult, load_description
 from pvegen.describe.model.spelling import spell_last_key
 from pvegen.error_report import supports_colour
 from pvegen.messages import catalogue, errors
-from pvegen.output.manifest import MANIFEST
+from pvegen.output.manifest import MANIFEST, convert_to_plain_data
 from pvegen.output.ownership import is_abandoned_folder
 from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
@@ -105,22 +106,15 @@ def print_fleet_diff(
 ) -> int:
     """Prints the changes of several descriptions as one report. Returns 4 if there are any and `exit_code` is set."""
     all_targets, renderer = Targets(targets), Renderer(snippets)
+    loaded = _load_fleet(files, all_targets)
     reports: dict[str, DiffReport] = {}
-    for described in files:
-        new_file = load_description(described, all_targets)
+    for name, (described, new_file) in loaded.items():
         now = get_valid_description_or_exit(new_file)
-        name = now.description.cluster.name
-        if name in reports:
-            facts = {"first": reports[name].after, "second": described, "cluster": name}
-            raise catalogue.make_user_error("review", "fleet_same_name", **facts)
-
         output = Path(dist or "dist")
         if since is not None:
             before = _load_revision_baseline(described, now, since, dist, all_targets, snippets)
-        elif (output / name / MANIFEST).is_file():
-            before = _load_dist_baseline(output / name, now, all_targets, snippets)
-        elif not any(output.glob(f"*/{MANIFEST}")):
-            raise catalogue.make_user_error("review", "not_built", dist=output)
+        elif folder := _find_built_folder(output, now, loaded):
+            before = _load_dist_baseline(folder, now, all_targets, snippets)
         else:
             before = Baseline((output / name).as_posix(), view=None, kind="revision")
         before = mask_baseline(before, now)
@@ -138,6 +132,34 @@ def print_fleet_diff(
     else:
         print(wrap_for_terminal(format_fleet_text(reports, colour=supports_colour(sys.stdout))), end="")
     return errors.EXIT_CHANGES if exit_code and any(report.has_changes for report in reports.values()) else 0
+
+
+def _load_fleet(files: Sequence[str], all_targets: Targets) -> dict[str, tuple[str, LoadResult]]:
+    """Returns each file with its valid description, by the name of its cluster."""
+    loaded: dict[str, tuple[str, LoadResult]] = {}
+    for described in files:
+        new_file = load_description(described, all_targets)
+        name = get_valid_description_or_exit(new_file).description.cluster.name
+        if name in loaded:
+            facts = {"first": loaded[name][0], "second": described, "cluster": name}
+            raise catalogue.make_user_error("review", "fleet_same_name", **facts)
+        loaded[name] = described, new_file
+    return loaded
+
+
+def _find_built_folder(output: Path, now: View, described: Collection[str]) -> Path | None:
+    """Returns a cluster's folder, or None if it is new. A renamed one has the nodes of an undescribed folder."""
+    own_folder = output / now.description.cluster.name
+    if (own_folder / MANIFEST).is_file():
+        return own_folder
+    folders = [path.parent for path in sorted(output.glob(f"*/{MANIFEST}"))]
+    if not folders:
+        raise catalogue.make_user_error("review", "not_built", dist=output)
+    nodes = convert_to_plain_data(now.description.node)
+    for folder in folders:
+        if folder.name not in described and (open_built_folder(folder).manifest.stated or {}).get("node") == nodes:
+            return folder
+    return None
 
 
 def print_diff(

@@ -72,7 +72,7 @@ def format_effects_text(effects: Effects, *, colour: bool) -> list[str]:
     lines = []
     if effects.warnings:
         lines += ["", _format("new_warnings"), *_indent(map(format_warning, effects.warnings))]
-    for risk, places in _group_changes_by_risk(effects.changes, str).items():
+    for risk, places in group_changes_by_risk(effects.changes, str).items():
         heading = _format_risk_heading(risk)
         if colour:
             heading = f"\x1b[{_COLOUR_CODES[get_colour(risk)]}m{heading}\x1b[0m"
@@ -113,7 +113,7 @@ def format_effects_markdown(effects: Effects) -> list[str]:
     blocks = []
     if effects.warnings:
         blocks += [f"**{_format('new_warnings')}**", _format_warnings_as_markdown(effects.warnings)]
-    for risk, places in _group_changes_by_risk(effects.changes, format_literal).items():
+    for risk, places in group_changes_by_risk(effects.changes, format_literal).items():
         lines = []
         for place, titles in places.items():
             items = [f"- {title}" for title in titles]
@@ -220,7 +220,7 @@ def _format_new_node(node: NewNode) -> str:
     return f"{line} {_format(f'login_{node.login}', member=node.member)}" if node.login else line
 
 
-def _group_changes_by_risk(changes: Sequence[Change], quote: _Quote) -> dict[Risk, dict[str, list[str]]]:
+def group_changes_by_risk(changes: Sequence[Change], quote: _Quote) -> dict[Risk, dict[str, list[str]]]:
     """Returns {risk: {affected nodes and steps: titles of the changes}}, with the highest risk first.
 
     A change is listed under each of its risks, but under "harmless" only if it has no other.
@@ -230,7 +230,7 @@ def _group_changes_by_risk(changes: Sequence[Change], quote: _Quote) -> dict[Ris
         notable_risks = {effect.risk for effect in change.effects} - {Risk.HARMLESS}
         for risk in notable_risks or {change.risk}:
             place = _format_place([effect for effect in change.effects if effect.risk == risk])
-            groups.setdefault(risk, {}).setdefault(place, []).append(format_change_title(change, quote))
+            groups.setdefault(risk, {}).setdefault(place, []).append(_format_change_title(change, quote))
     return {risk: groups[risk] for risk in sorted(groups, key=get_rank, reverse=True)}
 
 
@@ -238,7 +238,7 @@ def _format_risk_heading(risk: Risk) -> str:
     return _format("no_effect") if risk == Risk.NONE else _format("heading", risk=_format(f"risk_{risk}"))
 
 
-def format_change_title(change: Change, quote: _Quote) -> str:
+def _format_change_title(change: Change, quote: _Quote) -> str:
     """Returns the line that names a change, with its values."""
     name = quote(change.name or change.key)
     old, new = to_plain_value(change.old), to_plain_value(change.new)

@@ -13,15 +13,16 @@ from typing import Any
 from pvegen.comparison.change_report import (
     Effects,
     collect_effects,
-    format_change_title,
     format_effects_markdown,
     format_effects_text,
     format_warning,
+    group_changes_by_risk,
 )
-from pvegen.comparison.compare import Change
+from pvegen.comparison.compare import Change, Effect
 from pvegen.comparison.report import DiffReport
 from pvegen.messages import catalogue
 from pvegen.messages.markdown import escape_outside_code
+from pvegen.shell.steps import get_step_metadata
 
 _format = partial(catalogue.format_message, "review")
 
@@ -85,7 +86,7 @@ def _format_heading(clusters: Sequence[str], total: int) -> str:
 
 def _identify_change(change: Change) -> str:
     """Returns all that is shown of a change. The items that stay in a list may differ between the clusters."""
-    return repr((format_change_title(change, str), change.effects, change.lines))
+    return repr((group_changes_by_risk([change], str), change.lines))
 
 
 _IDENTITIES: dict[str, Callable[[Any], str]] = {"warnings": format_warning, "changes": _identify_change}
@@ -98,12 +99,16 @@ def _generalize(report: DiffReport) -> Effects:
     def name_nodes(named: Sequence[str]) -> list[str]:
         return [_format("fleet_all_nodes")] if set(named) == set(nodes) else list(named)
 
+    def generalize_effect(effect: Effect) -> Effect:
+        if set(effect.nodes) == set(nodes) or (effect.step and get_step_metadata(effect.step).of_cluster):
+            return effect._replace(nodes=[])
+        for key, group in (("fleet_first_node", nodes[:1]), ("fleet_other_nodes", nodes[1:])):
+            if set(effect.nodes) == set(group):
+                return effect._replace(nodes=[_format(key)])
+        return effect
+
     def generalize_change(change: Change) -> Change:
-        effects = []
-        for effect in change.effects:
-            is_for_cluster = set(effect.nodes) in (set(nodes), set(nodes[:1]), set(nodes[1:]))
-            effects.append(effect._replace(nodes=[]) if is_for_cluster else effect)
-        return change._replace(effects=effects)
+        return change._replace(effects=[generalize_effect(effect) for effect in change.effects])
 
     effects = collect_effects(report)
     footer = list(effects.footer)

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2021b6d0eab84b15683f9369bb42c40e05102c755652bf50a31227627fc05c5e'
+digest='248766b1d7d8ce56ee8ceb7921d8e962aee9b0e3413b227de509334b9549cfec'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

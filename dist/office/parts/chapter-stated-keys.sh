@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys 6dce79f3c825d145b14e8c95c34a735f927dd18aa07023fa91e552ceee1253ea
+# CHAPTER stated-keys 97b84b081c0d6e3eca645ca95ea572bea0c5132e8d3159304195199308adb45b
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -21,17 +21,14 @@ expect_stated_key() {
     case ${described_objects:-}$line_break in
         *"imported key/$stated_subject/${stated_key##*.}$line_break"*) was_unsafe=${was_unsafe:-imported} ;;
     esac
-    if [ -n "$stated_value" ]; then
-        kept_value=$stated_value
+    if [ -n "$stated_value" ] && ! is_safe_value "$stated_key" "$stated_value"; then
+        if [ -z "$was_unsafe" ] && is_applying; then record_unsafe_key "$stated_line"; fi
     elif [ -z "$was_unsafe" ] || ! kept_value=$("$@"); then
         return 0
-    fi
-    if is_safe_value "$stated_key" "$kept_value"; then
-        if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
+    elif is_safe_value "$stated_key" "$kept_value"; then
+        if is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
         report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
-    elif [ -z "$was_unsafe" ] && is_applying; then
-        record_unsafe_key "$stated_line"
     fi
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a86509a6cdef025597c44526865e01e8198c085725c5bd209e578994817e0f20'
+digest='406ce339cbffd20fc23b3ec4e56b41ef90fe34d9b96927d33d20dea26c2df12d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -6,19 +6,26 @@ read from git, and compared with the current one.
 
 from __future__ import annotations
 
+import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
 from pvegen.comparison.built_folder import load_recorded_description, open_built_folder
 from pvegen.comparison.table_rules import list_diff_rules
 from pvegen.describe.derivation.views import View
+from pvegen.describe.model.kinds_cluster import parse_epoch_seconds
 from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.receipts.rebuilt_history import read_committed_manifest
 from pvegen.node_output.receipts.summary import Build, Summary
 from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.tables.accounts.derivation import list_node_accounts
+from pvegen.tables.accounts.model import compute_fingerprint, split_key_options, split_login_key
 from pvegen.tables.exclusive.imported import list_access_names
 from pvegen.targets import get_builtin_targets
+
+# If one of these has failed, it may not have seen all access.
+_ACCESS_STEPS = ("requirements", "access", "accounts", "bundle", "exclusive", "root-keys")
 
 
 class RemainingAccess(NamedTuple):
@@ -64,8 +71,8 @@ def _has_tested_access(receipt: Receipt) -> bool:
     """Returns whether a run has gone through all steps. A check only lists pending changes, and marks no access."""
     if receipt.complete:
         return True
-    has_run_all_steps = not receipt.part and not receipt.bail and receipt.steps.get("requirements") != "failed"
-    return receipt.call != "check" and has_run_all_steps
+    has_run_all_steps = not receipt.part and not receipt.bail and receipt.call != "check"
+    return has_run_all_steps and "failed" not in map(receipt.steps.get, _ACCESS_STEPS)
 
 
 def _list_revoked_since(commit: str, folder: Path, nodes: list[str]) -> list[str] | None:
@@ -83,6 +90,7 @@ def _list_revoked_since(commit: str, folder: Path, nodes: list[str]) -> list[str
         revoked = _list_cluster_logins(old) - _list_cluster_logins(new)
     for node in nodes:
         revoked |= _list_node_logins(old, node) - _list_node_logins(new, node)
+        revoked |= _list_restricted_keys(old, new, node)
     exceptions = new.description.exclusive.exceptions
     # A key whose comment has changed is still the same key.
     kept_names = {login.name for node in nodes for login in _list_node_logins(new, node)}
@@ -98,9 +106,12 @@ def _list_revoked_since(commit: str, folder: Path, nodes: list[str]) -> list[str
 
 
 def _list_cluster_logins(view: View) -> set[_Login]:
-    """Returns the enabled users of Proxmox VE, and their groups, tokens and permissions."""
-    disabled = {f"user/{user.name}" for user in view.description.user if user.enable is False}
-    logins = set()
+    """Returns the enabled users of Proxmox VE, their groups, tokens and permissions, and the roles' privileges."""
+    description = view.description
+    disabled = {f"user/{user.name}" for user in description.user if user.enable is False or _has_expired(user.expire)}
+    disabled |= {f"token/{token.user}!{token.name}" for token in description.token if _has_expired(token.expire)}
+    privileges = [f"role/{role.name}/{privilege}" for role in description.role for privilege in role.privileges]
+    logins = {_Login(name, name, name.rpartition("/")[0]) for name in privileges}
     for name in list_access_names(view):
         kind, _, rest = name.partition("/")
         if kind == "user" and "/group/" not in rest:
@@ -113,9 +124,33 @@ def _list_cluster_logins(view: View) -> set[_Login]:
             owner = f"user/{rest.split(':')[-2].partition('!')[0]}"
         else:
             continue
-        if (owner or name) not in disabled:
+        if disabled.isdisjoint((owner, name)):
             logins.add(_Login(name, name, owner))
     return logins
+
+
+def _has_expired(expiry: str | None) -> bool:
+    return expiry is not None and 0 < int(parse_epoch_seconds(expiry)) <= time.time()
+
+
+def _list_restricted_keys(old: View, new: View, node: str) -> set[_Login]:
+    """Returns the keys that have got other options, which may limit them."""
+    old_options = {name: options for name, _, options in _list_key_options(old, node)}
+    return {
+        _Login(f"{name}/options", label)
+        for name, label, options in _list_key_options(new, node)
+        if options and old_options.get(name, options) != options
+    }
+
+
+def _list_key_options(view: View, node: str) -> Iterator[tuple[str, str, str]]:
+    """Yields the name, the label and the options of each key of root and of a node's accounts."""
+    accounts = list_node_accounts(view.description, node) if view.node(node) else ()
+    keys_by_kind = {"root-key": view.description.ssh.root_keys}
+    keys_by_kind |= {f"account/{account.name}/key": account.keys for account in accounts}
+    for kind, keys in keys_by_kind.items():
+        for key in keys:
+            yield f"{kind}/{compute_fingerprint(key)}", f"{kind}/{split_login_key(key)[1]}", split_key_options(key)[0]
 
 
 def _list_node_logins(view: View, node: str) -> set[_Login]:

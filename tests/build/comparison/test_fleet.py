@@ -151,3 +151,25 @@ def test_access_is_unknown_unless_the_receipts_and_git_show_it(copy: Fleet) -> N
         "site4": ([], False),
         "site7": ([], False),
     }
+
+
+def test_an_expiry_or_a_keys_new_options_count_as_a_removal(copy: Fleet) -> None:
+    people = copy.folder / "common" / "people.toml"
+    text = people.read_text().replace('name = "anna@pve"\n', 'name = "anna@pve"\nexpire = 2020-01-01\n')
+    people.write_text(text.replace('["ssh-ed25519', '["restrict ssh-ed25519'))
+    write_report(copy.folder, "site2", status=1, more=["step root-keys failed"])
+    assert copy.run("build", "--no-lint", "site1.toml").returncode == 0
+    commit_all(copy.folder)
+
+    rows = copy.read_rows("site1.report", "site2.report")
+    assert rows["site1"]["access"] == ["account/anna/key/anna@laptop", "user/anna@pve"]
+    people.write_text((EXAMPLE / "common" / "people.toml").read_text())
+    offboard_boris(copy.folder)
+    assert not copy.read_rows("site1.report", "site2.report")["site2"]["is_access_known"]
+
+
+def test_a_renamed_cluster_is_not_reviewed_as_a_new_one(copy: Fleet) -> None:
+    description = copy.folder / "site1.toml"
+    description.write_text(description.read_text().replace('name = "site1"', 'name = "north"'))
+    review = copy.run("diff", "site1.toml", "site2.toml").stdout
+    assert format_message("review", "keeps_name", old="site1") in review

@@ -171,6 +171,21 @@ def test_a_long_review_loses_only_texts_and_details(api: Api, review: str, also_
     assert "@all" not in comment
 
 
+def test_a_long_review_of_several_clusters_keeps_the_risks_with_their_clusters(api: Api) -> None:
+    everywhere = "**All 40 clusters: " + ", ".join(f"branch-{number}" for number in range(40)) + "**"
+    sections = [everywhere, "**Risk: access**", "x" * 70_000]
+    for name in ("north", "south"):
+        sections += ["---", f"**1 of 40 clusters: {name}**", "**Risk: removal**"]
+    [comment] = api.post("\n\n".join(sections))
+    assert comment.endswith("\n\n".join(block for block in sections if block.startswith("**")))
+
+
+def test_a_shortened_list_does_not_read_like_a_revocation(api: Api) -> None:
+    line = f"- `ssh.root_keys`: without `{'a' * 70_000}`; now with `b`"
+    [comment] = api.post(line)
+    assert comment.endswith("`ssh.root_keys`: without ...; now with ...")
+
+
 @pytest.mark.parametrize("status", [403, 301])
 def test_a_refusal_or_a_redirect_fails_the_step(api: Api, status: int) -> None:
     api.status = status
