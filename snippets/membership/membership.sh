@@ -64,6 +64,7 @@ has_rsa_host_key() {
         awk '$1 == "hostkeyalgorithms" && "," $2 "," !~ /,(ssh-rsa|rsa-sha2-[0-9]+),/ { exit 1 }' || return 1
     # With HostKeyAgent, a file has only the public key.
     printf '%s\n' "$actual" | sed -n 's/^hostkey //p' | while read -r host_key_path; do
+        if [ ! -e "$host_key_path" ]; then continue; fi
         grep -s -e '^ssh-rsa ' "$host_key_path" || try_query ssh-keygen -y -P '' -f "$host_key_path"
     done | grep -F -e "$(get_rsa_host_key)" >/dev/null
 }

@@ -28,7 +28,7 @@ case $call in
     $pattern)
         # A script may ask several nodes at once.
         {
-            flock 5
+            /usr/bin/flock 5
             read -r status earlier_calls <"$folder/.status"
             echo "$status $((earlier_calls - 1))" >"$folder/.status"
         } 5<"$folder/.calls"

@@ -49,4 +49,5 @@ def check_account_case(folder: Path, case: Case, setup: str = "") -> None:
     shell.mock("usermod", '[ "$1" != -e ] || echo "anna:*::::::$2:" >/etc/shadow')
     shell.mock("getent", 'grep -e "^$2:" -e ":x:$2:" /etc/$1 || exit 2')
     shell.mock("perl", _PARSE_KEYS)
+    shell.mock("ss")
     case.check(shell, _SETUP + setup, _WATCHED)

@@ -26,7 +26,7 @@ def read_time_zone(box: Sandbox) -> str:
 
 
 @pytest.mark.core
-def test_time_settings_stay_after_they_are_removed_from_the_description(make: Make) -> None:
+def test_a_deleted_time_zone_stays_and_deleted_servers_wait_for_a_plan(make: Make) -> None:
     box = make(build_description("pve-9", timezone=True, servers=True), held=HELD)
     support.apply(box, "--only", "time").expect(0)
     described, servers = read_time_zone(box), box.read("/etc/chrony/chrony.conf")
@@ -35,8 +35,9 @@ def test_time_settings_stay_after_they_are_removed_from_the_description(make: Ma
     assert not box.exists("/etc/timezone")
 
     box.put(support.PLACE, support.build(build_description("pve-9", timezone=False, servers=False))["pve1"], 0o755)
-    for call in ("check", "apply", "verify"):
-        assert "zoneinfo" not in support.run(box, call, "--only", "time").expect(0).stdout
+    for call, status in (("check", 2), ("apply", 0), ("verify", 1)):
+        output = support.run(box, call, "--only", "time").expect(status).stdout
+        assert "zoneinfo" not in output and ("time/servers" in output or "time.servers_stay" in output)
     assert (read_time_zone(box), box.read("/etc/chrony/chrony.conf")) == (described, servers)
 
 

@@ -37,7 +37,7 @@ def confirm_firewall(box: Sandbox, script: str) -> None:
 
 def run_on_one_screen(box: Sandbox, script: str, call: str, status: int = 0) -> str:
     """Runs a command on a terminal, asserts that its output fits on one screen, and returns the output."""
-    done = box.run(["sh", script, call], tty=True, timeout=120)
+    done = box.run(["sh", script, *call.split()], tty=True, timeout=120)
     lines = done.stdout.splitlines()
     assert done.status == status, done.stdout
     assert len(lines) + PROMPT <= SCREEN and max(map(len, lines)) < 80, done.stdout
@@ -69,7 +69,8 @@ def test_the_output_of_each_command_fits_on_one_screen(make: Make, name: str) ->
         with ThreadPoolExecutor() as pool:
             if "firewall" in described:
                 pool.submit(confirm_firewall, box, script)
-            first = run_on_one_screen(box, script, "apply")
+            # The other nodes do not exist here. At a site they answer, so that apply has no warning about them.
+            first = run_on_one_screen(box, script, "apply --new-cluster" if len(described["node"]) > 1 else "apply")
         assert ("\nDone. Changes: " in first) == ("  TO DO  " not in first) and f"sh {script} verify" in first
         assert (f"join: sh {script} admit\n" in first) == (len(described["node"]) > 1)
         for wanted in re.findall(rf"(?<=sh {script} )secret \S+", first):
