@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='248766b1d7d8ce56ee8ceb7921d8e962aee9b0e3413b227de509334b9549cfec'
+digest='cfb4bc9e89b89e55734cfbad4558e47b2305d388198000d25e22827b9da674ca'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3530,7 +3530,7 @@ answers_ping() {
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership d612480c529cb91de1c1a26c24edbcd060342f51db019200d29f5afc5c1effda
+# CHAPTER membership 55da45d2defadc1552ff9a6aa3a37e2b36bb93abf942c95bdb66b7f4ba71fb2d
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -3593,6 +3593,7 @@ has_rsa_host_key() {
         awk '$1 == "hostkeyalgorithms" && "," $2 "," !~ /,(ssh-rsa|rsa-sha2-[0-9]+),/ { exit 1 }' || return 1
     # With HostKeyAgent, a file has only the public key.
     printf '%s\n' "$actual" | sed -n 's/^hostkey //p' | while read -r host_key_path; do
+        if [ ! -e "$host_key_path" ]; then continue; fi
         grep -s -e '^ssh-rsa ' "$host_key_path" || try_query ssh-keygen -y -P '' -f "$host_key_path"
     done | grep -F -e "$(get_rsa_host_key)" >/dev/null
 }
@@ -7861,7 +7862,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 86ba4ca8568c13219da8948d26b9090eb2f5c9b2cde540edf8a75789baac8a4f
+# RUNTIME 0.16.0 etcnet 6932c0988be9b5370accc1560df5642158ebd4767a1d266a34334440583e5be2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14155,6 +14156,7 @@ undo_root_keys() {
 }
 
 # undo_other_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
+# shellcheck disable=SC2120 # only a step with keys passes arguments
 undo_other_root_keys() {
     described_root_keys=$*
     record_root_keys "$@"
@@ -18545,6 +18547,7 @@ describe_update_boot_files() {
 
 # warn_of_kept_settings DESCRIBED-SETTING...: names those files. Sets $is_initramfs_current if that is all that changes
 # for modprobe. The files that this run changes, which $candidates lists, do not count.
+# shellcheck disable=SC2120 # only a step with settings passes arguments
 warn_of_kept_settings() {
     is_initramfs_current=''
     if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
@@ -18585,7 +18588,7 @@ list_kernel_settings() {
         printf '%s parameter %s\n' zz-pvegen.cfg "$own_parameter"
         for parameter_file in /etc/default/grub /etc/default/grub.d/*.cfg; do
             if [ "$(get_boot_loader)" = systemd-boot ]; then parameter_file=$state_dir/first/etc/kernel/cmdline; fi
-            sed '/^ *#/d; /^pvegen_parameters=/d' "$(existing "$parameter_file")" | tr " \"'" '\n\n\n' |
+            sed '/^ *#/d; /^pvegen_parameters=/d' "$(existing "$parameter_file")" | tr " \"'" '[\n*]' |
                 grep -q -x -F -e "$own_parameter" || continue
             printf '%s parameter %s\n' "${parameter_file#"$state_dir/first"}" "$own_parameter"
         done
@@ -25910,6 +25913,7 @@ get_module_settings() {
 # there is none, it prints /boot if the initramfs or the default boot entry has changed in another way.
 list_reboot_reasons() {
     [ -r /run/pvegen/kernel ] || return 0
+    # shellcheck disable=SC2094 # the file is only read
     while read -r boot_note boot_subject boot_settings; do
         case $boot_note in
             parameters)

@@ -121,7 +121,8 @@ _FILE_FORMS = (
 )
 # These values are recognized by their own shape.
 _SHAPES = (
-    r"A[Qg][A-D][A-Za-z0-9+/]{35,57}=",  # a Ceph key
+    # A Ceph key has its type, a time, and the length 16 or 32 of its secret (CryptoKey::encode).
+    r"A[Qg][A-D][A-Za-z0-9+/]{10}[BRhxCSiy]AA[A-Za-z0-9+/]{22,43}=",
     r"\$(?:[1567y]|2[abxy]|gy|apr1|argon2id?)\\?\$[\w./$\\=,+]{20,500}",  # password hashes
     r"\{S?SHA[0-9]{0,3}\}[\w+/]{20}",
     r"grub\.pbkdf2\.sha512\.[0-9]{1,10}\.[0-9A-F]{20}",

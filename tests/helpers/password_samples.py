@@ -100,6 +100,7 @@ SHAPED = [
     "glpat-" + "Vq7Lk29x" * 3,
 ]
 HARMLESS = [
+    "AQCQgBWv7+nqFcE785ccph4XCK+dgkhZnhh2UTdvFqhbBg==",  # the end of a public OpenPGP key
     "anna ALL=(ALL) NOPASSWD: ALL",
     "anna ALL=(ALL) NOPASSWD:SETENV: /usr/bin/apt, PASSWD: /bin/sh",
     "passwd:         files systemd",

@@ -3,6 +3,7 @@
 
 # warn_of_kept_settings DESCRIBED-SETTING...: names those files. Sets $is_initramfs_current if that is all that changes
 # for modprobe. The files that this run changes, which $candidates lists, do not count.
+# shellcheck disable=SC2120 # only a step with settings passes arguments
 warn_of_kept_settings() {
     is_initramfs_current=''
     if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
@@ -43,7 +44,7 @@ list_kernel_settings() {
         printf '%s parameter %s\n' zz-pvegen.cfg "$own_parameter"
         for parameter_file in /etc/default/grub /etc/default/grub.d/*.cfg; do
             if [ "$(get_boot_loader)" = systemd-boot ]; then parameter_file=$state_dir/first/etc/kernel/cmdline; fi
-            sed '/^ *#/d; /^pvegen_parameters=/d' "$(existing "$parameter_file")" | tr " \"'" '\n\n\n' |
+            sed '/^ *#/d; /^pvegen_parameters=/d' "$(existing "$parameter_file")" | tr " \"'" '[\n*]' |
                 grep -q -x -F -e "$own_parameter" || continue
             printf '%s parameter %s\n' "${parameter_file#"$state_dir/first"}" "$own_parameter"
         done

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='08628f4cb60bb076958f953e2f6a38feb1abc7978985d527bf31b646fe6c95c7'
+digest='ac05e005e01022c397842977f3c2207064b2e7f43c98d2af53e4c78b86f1bdac'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

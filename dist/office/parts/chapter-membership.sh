@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
-# CHAPTER membership d612480c529cb91de1c1a26c24edbcd060342f51db019200d29f5afc5c1effda
+# CHAPTER membership 55da45d2defadc1552ff9a6aa3a37e2b36bb93abf942c95bdb66b7f4ba71fb2d
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -64,6 +64,7 @@ has_rsa_host_key() {
         awk '$1 == "hostkeyalgorithms" && "," $2 "," !~ /,(ssh-rsa|rsa-sha2-[0-9]+),/ { exit 1 }' || return 1
     # With HostKeyAgent, a file has only the public key.
     printf '%s\n' "$actual" | sed -n 's/^hostkey //p' | while read -r host_key_path; do
+        if [ ! -e "$host_key_path" ]; then continue; fi
         grep -s -e '^ssh-rsa ' "$host_key_path" || try_query ssh-keygen -y -P '' -f "$host_key_path"
     done | grep -F -e "$(get_rsa_host_key)" >/dev/null
 }

@@ -52,6 +52,7 @@ get_module_settings() {
 # there is none, it prints /boot if the initramfs or the default boot entry has changed in another way.
 list_reboot_reasons() {
     [ -r /run/pvegen/kernel ] || return 0
+    # shellcheck disable=SC2094 # the file is only read
     while read -r boot_note boot_subject boot_settings; do
         case $boot_note in
             parameters)

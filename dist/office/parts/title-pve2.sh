@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2d387e46bba7272ac1cc9e35d8bb3656b2893a75646cebf318df9028961ac4e3'
+digest='9bb2f3dac52bcab32e0f41481977ac373fc8c4d02e9cf9537e91cfd9bd662662'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
