@@ -71,12 +71,12 @@ def test_a_silent_mirror_is_named_after_one_wait(node: AptShellRunner, silent_ur
 
 @pytest.mark.needs("apt-get", "gpg")
 def test_a_described_mirror_is_tried_before_the_other_repositories(node: AptShellRunner, silent_url: str) -> None:
-    entries = [f"deb {silent_url.replace('//', '//me:hunter2@')}/{name} trixie main\n" for name in ("own", "other")]
+    entries = [f"deb {silent_url.replace('//', '//me:hunter2@')}/debian {name} main\n" for name in ("own", "other")]
     node.write("/etc/apt/sources.list", entries[1])
     node.write("/etc/apt/sources.list.d/own.list", entries[0])
     output = node.run(f"{START}want_packages tool '' /etc/apt/sources.list.d/own.list; show").output
     assert "id: packages.no_lists" in output and count_downloads(node) == 1
-    assert "/own/dists/" in output and "/other/dists/" not in output and "hunter2" not in output
+    assert "/dists/own/" in output and "/dists/other/" not in output and "hunter2" not in output
 
 
 @pytest.mark.needs("apt-get", "gpg")

@@ -379,12 +379,12 @@ def test_a_join_through_the_api_gets_the_password_and_the_fingerprint(admin_host
         f"""[ "$call" != fingerprint ] || {{ echo 'fingerprint = "{known}"'; exit; }}\n"""
     )
     (admin_host.get_node_folder("pve2") / "behave").write_text('cat >"$box/given"\n')
-    secret = "it's $HOME \\ secret"
+    secret = "it's $HOME \\ hunter2"
     done = admin_host.run("apply", "--node", "pve2", given=f"{secret}\n")
     assert done.returncode == 0, done
     assert (admin_host.get_node_folder("pve2") / "given").read_text() == f"{secret}\n"
     assert admin_host.list_calls()["pve2"] == [f"apply --quiet --fingerprint {known} --password-fd 0"]
-    assert "secret" not in (admin_host.folder / "log").read_text() + done.stdout
+    assert "hunter2" not in (admin_host.folder / "log").read_text() + done.stdout
     assert "needs the root password" in admin_host.run("apply", "--node", "pve2").stderr
 
 
