@@ -78,7 +78,7 @@ def test_cluster_wide_tables_build_on_every_target(name: str, tmp_path: Path) ->
     )
     for step in ("access", "datacenter", "backup", "firewall"):
         assert all(
-            re.search(rf"\nstep_{step}\(\) {{\n(    # .*\n)*    made_by pve1( # .*)?\n", text)
+            re.search(rf"\nstep_{step}\(\) {{\n(    (#|retest_requirements) .*\n)*    made_by pve1( # .*)?\n", text)
             for text in (first, second)
         )
     has_names = name not in ("alt-p8", "alt-p8-pve5", "alt-p9", "pve-6")
