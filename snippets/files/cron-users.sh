@@ -11,6 +11,7 @@ expect_cron_users() {
 
 # has_known_cron_users PATH: sets $actual to the numbers of the faulty lines. Their text may be secret.
 has_known_cron_users() {
+    # shellcheck disable=SC2016 # awk text
     cron_users=$(run_query awk '
         $1 ~ /^-?@/ && $2 != "root" { print NR, $2 }
         $1 ~ /^-?[*0-9]/ && $6 != "root" { print NR, $6 }' "$1")
