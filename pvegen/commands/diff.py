@@ -112,9 +112,9 @@ def print_fleet_diff(
         now = get_valid_description_or_exit(new_file)
         output = Path(dist or "dist")
         if since is not None:
-            before = _load_revision_baseline(described, now, since, dist, all_targets, snippets)
+            before = _load_revision_baseline(described, now, since, dist, all_targets, renderer)
         elif folder := _find_built_folder(output, now, loaded):
-            before = _load_dist_baseline(folder, now, all_targets, snippets)
+            before = _load_dist_baseline(folder, now, all_targets, renderer)
         else:
             before = Baseline((output / name).as_posix(), view=None, kind="revision")
         before = mask_baseline(before, now)
@@ -185,13 +185,14 @@ def print_diff(
     all_targets = Targets(targets)
     new_file = load_description(described, all_targets)
     now = get_valid_description_or_exit(new_file)
+    renderer = Renderer(snippets)
     if against is not None:
         loaded = load_description(against, all_targets, as_baseline=True)
         before = Baseline(loaded.source.name, get_valid_description_or_exit(loaded), warnings=loaded.diagnostics)
     elif since is not None:
-        before = _load_revision_baseline(described, now, since, dist, all_targets, snippets)
+        before = _load_revision_baseline(described, now, since, dist, all_targets, renderer)
     else:
-        before = _load_dist_baseline(Path(dist or "dist"), now, all_targets, snippets)
+        before = _load_dist_baseline(Path(dist or "dist"), now, all_targets, renderer)
     before = mask_baseline(before, now)
 
     runbook_command = ""
@@ -201,7 +202,7 @@ def print_diff(
             described, dist=dist, against=against, since=since, snippets=snippets, targets=targets
         )
 
-    report = _compare_descriptions(before, described, new_file, all_targets, Renderer(snippets))
+    report = _compare_descriptions(before, described, new_file, all_targets, renderer)
     report = report._replace(runbook=runbook_command, replaced=replaced)
     if replaced:
         # The other nodes create what the new machine has lost in /etc/pve, and must accept its keys.
@@ -301,7 +302,7 @@ def _compare_with_baseline(before: Baseline, now: View, all_targets: Targets, re
 
 
 def _load_revision_baseline(
-    described: str, now: View, revision: str, dist: str | None, all_targets: Targets, snippets: Path | None
+    described: str, now: View, revision: str, dist: str | None, all_targets: Targets, renderer: Renderer
 ) -> Baseline:
     """Loads a cluster description and its built scripts from a git revision, as the old side of `pvegen diff`.
 
@@ -321,11 +322,11 @@ def _load_revision_baseline(
     else:
         name, view, warnings = loaded.source.name, get_valid_description_or_exit(loaded), loaded.diagnostics
     plans = plan_node_scripts(view, all_targets.load(view.description.cluster.target))
-    code = build.compare_scripts(view, plans, all_targets, snippets) if build else None
+    code = build.compare_scripts(view, plans, all_targets, renderer) if build else None
     return Baseline(name, view, "revision", code, tuple(plans), warnings)
 
 
-def _load_dist_baseline(output: Path, now: View, all_targets: Targets, snippets: Path | None) -> Baseline:
+def _load_dist_baseline(output: Path, now: View, all_targets: Targets, renderer: Renderer) -> Baseline:
     """Loads the cluster description recorded by the last build, as the old side of `pvegen diff`.
 
     `output` is the output folder or one cluster's folder. If the output folder has only a cluster of another name, the
@@ -339,4 +340,4 @@ def _load_dist_baseline(output: Path, now: View, all_targets: Targets, snippets:
         if len(clusters) != 1:
             raise catalogue.make_user_error("review", "not_built", dist=output)
         folder = clusters[0]
-    return adapt_old_baseline(load_built_baseline(folder, all_targets, snippets), now)
+    return adapt_old_baseline(load_built_baseline(folder, all_targets, renderer), now)

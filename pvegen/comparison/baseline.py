@@ -66,7 +66,7 @@ class Baseline(NamedTuple):
     warnings: Sequence[Diagnostic] = ()
 
 
-def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) -> Baseline:
+def load_built_baseline(place: Path, targets: Targets, renderer: Renderer) -> Baseline:
     """Loads the description that a cluster's folder was built from. Raises UserError if the manifest lacks it."""
     manifest = open_built_folder(place).manifest
     values = {"path": place, "version": manifest.version}
@@ -80,7 +80,7 @@ def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) ->
 
     plans = plan_node_scripts(view, targets.load(view.description.cluster.target))
     files = read_built_files(place)
-    code = _compare_scripts_with_fresh_build(manifest, files, plans, snippets)
+    code = _compare_scripts_with_fresh_build(manifest, files, plans, renderer)
     warnings = list_recorded_warnings(view, targets)
     return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans), warnings)
 
@@ -94,13 +94,13 @@ class CommittedBuild(NamedTuple):
     view: View | None
 
     def compare_scripts(
-        self, described: View, plans: Sequence[Script], targets: Targets, snippets: Path | None
+        self, described: View, plans: Sequence[Script], targets: Targets, renderer: Renderer
     ) -> CodeChanges:
         """Compares its scripts with what this pvegen builds. `plans` are those of the description at that revision."""
         # The committed build may be older than the committed description.
         if self.view and hash_description(self.view) != hash_description(described):
             plans = plan_node_scripts(self.view, targets.load(self.view.description.cluster.target))
-        return _compare_scripts_with_fresh_build(self.manifest, self.files, plans, snippets)
+        return _compare_scripts_with_fresh_build(self.manifest, self.files, plans, renderer)
 
 
 def find_committed_build(
@@ -127,17 +127,16 @@ def find_committed_build(
 
 
 def _compare_scripts_with_fresh_build(
-    manifest: Manifest, files: Mapping[str, bytes], plans: Sequence[Script], snippets: Path | None
+    manifest: Manifest, files: Mapping[str, bytes], plans: Sequence[Script], renderer: Renderer
 ) -> CodeChanges:
     """Compares the scripts of an earlier build with what this pvegen version renders from the same description.
 
     Scripts that are stored only in split form are assembled first.
     """
-    renderer = Renderer(snippets)
     scripts = [renderer.render_script(plan) for plan in plans]
     # If git gets only the reviewed files, the complete scripts can be left from another build.
     if commits_only_visible_files(files):
-        return _compare_reviewed_files(manifest, files, scripts, plans if snippets else None)
+        return _compare_reviewed_files(manifest, files, scripts, plans if renderer.has_custom_snippets else None)
     checksums = manifest.digests
 
     old_texts, new_texts, differing = {}, {}, []

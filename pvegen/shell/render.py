@@ -80,6 +80,7 @@ class Renderer:
         - `marked`: tag each output line with its template position, for `render_with_source_positions`.
         """
         self._site = os.fspath(site) if site else None
+        self.has_custom_snippets = self._site is not None
         self._language = language
         self.messages = Messages(self._site, language)
         self._templates = Templates(self._site, self.messages, marked=marked)
