@@ -9,6 +9,7 @@ from typing import Any
 
 import click
 from sandbox import workdir
+from scripts import support
 
 from pvegen.describe.load import load_description
 
@@ -49,6 +50,7 @@ def main() -> None:
 @click.option("--formed", is_flag=True, help="Start from the cluster as the scripts form it, not from fresh nodes.")
 def up(file: Path, formed: bool) -> None:
     """Bring up the nodes of the description FILE (examples/depot.toml), their scripts in /root."""
+    support.use_source_folder(file.parent)
     for note in adapt_description(read_description(file))[1]:
         click.echo(note)
     if not real.is_real() and not rootfs.is_made():

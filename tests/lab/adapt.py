@@ -17,6 +17,10 @@ def adapt_description(text: str) -> tuple[str, list[str]]:
     root = real.find_root()
     if root and support.get_target(text) != root.target:
         text = _TARGET.sub(rf'\1"{root.target}"', text, count=1)
+        if support.get_target(text) != root.target:
+            raise real.BadRoot(
+                f'ROOT has Proxmox VE {root.version}. Set target = "{root.target}" in the included file.'
+            )
         notes.append(f'ROOT has Proxmox VE {root.version}: the scripts are built with target = "{root.target}".')
     if _VLAN_AWARE.search(text) and not has_vlan_filtering():
         text = _VLAN_AWARE.sub(r"\1false", text)

@@ -7,7 +7,6 @@ import re
 import subprocess
 import tempfile
 import time
-import tomllib
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from pathlib import Path
@@ -171,7 +170,7 @@ class Nodes:
 
     def serve_dns(self) -> None:
         """Makes the switch respond as each of the described DNS servers."""
-        self.switch.serve_dns(*tomllib.loads(self.text).get("network", {}).get("nameservers", ()))
+        self.switch.serve_dns(*map(str, support.load_view(self.text).description.network.nameservers or ()))
 
     def save(self) -> dict[str, Saved]:
         """Shuts down all nodes and returns the state from which other sandboxes can resume."""
@@ -267,7 +266,7 @@ def get_bail_reason(done: Run) -> str:
 def read_members(box: Sandbox) -> dict[str, bool]:
     """Returns {name: online} of the nodes that a member sees in /etc/pve/.members."""
     text = box.read("/etc/pve/.members")
-    return {name: online == "1" for name, online in re.findall(r'"(\w+)": \{ "id": \d+, "online": (\d)', text)}
+    return {name: online == "1" for name, online in re.findall(r'"([^"]+)": \{ "id": \d+, "online": (\d)', text)}
 
 
 def is_quorate(box: Sandbox) -> bool:

@@ -6,7 +6,6 @@ import functools
 import os
 import re
 import tempfile
-import tomllib
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -58,7 +57,7 @@ PLAIN = remove_nic(ONE.format(target="pve-9"))
 
 def get_target(text: str) -> str:
     """Returns the target of a description, which is also the name of its sandbox system."""
-    return str(tomllib.loads(text)["cluster"]["target"])
+    return str(load_view(text).description.cluster.target)
 
 
 _source_folder: Path | None = None

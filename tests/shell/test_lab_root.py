@@ -10,6 +10,7 @@ import pytest
 from lab import adapt, real
 from lab.descriptions import description
 from sandbox import workdir
+from scripts import support
 
 INSTALLED = "install ok installed"
 SCENARIOS = """
@@ -50,6 +51,21 @@ def test_the_target_follows_from_the_root(monkeypatch: pytest.MonkeyPatch, tmp_p
     text, notes = adapt.adapt_description(description("alt-p11", 1))
     assert text == description("pve-8", 1)
     assert notes == ['ROOT has Proxmox VE 8.4.1: the scripts are built with target = "pve-8".']
+
+
+def test_a_target_in_an_included_file_must_be_that_of_the_root(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setenv(real.VARIABLE, str(make_root(tmp_path)))
+    text = 'include = ["common.toml"]\n' + description("pve-8", 1).replace('target = "pve-8"\n', "")
+    try:
+        (tmp_path / "common.toml").write_text('[cluster]\ntarget = "pve-8"\n')
+        support.use_source_folder(tmp_path)
+        assert adapt.adapt_description(text) == (text, [])
+        (tmp_path / "common.toml").write_text('[cluster]\ntarget = "pve-9"\n')
+        support.use_source_folder(tmp_path)
+        with pytest.raises(real.BadRoot, match='Set target = "pve-8"'):
+            adapt.adapt_description(text)
+    finally:
+        support.use_source_folder(None)
 
 
 @pytest.mark.parametrize("supported", [False, True])
