@@ -34,6 +34,7 @@ joined_members={{ joined_members | join(" ") | string }} # NODE=MEMBER through w
 described_host_keys={{ host_keys | join(",") | string }} # NODE TYPE DATA, separated by commas
 joins_by_api={{ ("yes" if by_api else "") | string }} admits_keys={{ ("yes" if admits_keys else "") | string }}
 join_minutes={{ join_minutes }} apply_minutes={{ apply_minutes }} # the longest times that a join and an apply can take
+qdevice_address={{ qdevice_address | string }}
 here=$(uname -n)
 here=${here%%.*}
 # Each node keeps the files of this run here. On this node, $results has the plans, receipts and output of all nodes.
@@ -53,6 +54,8 @@ results=/run/pvegen/all-nodes
 {% include 'all_nodes/outsiders.sh' %}
 
 {% include 'all_nodes/joins.sh' %}
+
+{% include 'all_nodes/qdevice.sh' %}
 
 {% include 'all_nodes/site.sh' %}
 

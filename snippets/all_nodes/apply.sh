@@ -11,6 +11,7 @@ apply_and_verify() {
     if offer_secrets "$(list_unplanned_nodes)" is_secret_needed_to_plan; then plan_nodes; fi
     need_all_plans
     find_console_node
+    log_in_to_qdevice_host
     approve_plans
     record_bundle_date
     # The date of this copy tells change.sh later that the joined machine is the new one.
@@ -185,6 +186,7 @@ apply_node() {
     begin_node_change "$1"
     rm -f "$results/$1.receipt"
     begin_join "$1"
+    admit_to_qdevice_host "$1"
     follow_script "$1" apply ${bound_plan:+--plan "$bound_plan"}
     end_join "$1"
     if ! has_finished "$1"; then
