@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -21,15 +22,24 @@ _ANSWERS = {
     r"\(yes/no.*\? $": "yes",
     "password: $": PASSWORD,
 }
+_SHELL = "env 'PS1=[status $?]# ' bash --norc --noediting"
+# script provides a terminal of the node's own. A bind mount gives it the name of a virtual console.
+_ON_TTY9 = f'touch /dev/tty9 && mount --bind "$(tty)" /dev/tty9 && exec {_SHELL} <>/dev/tty9 >&0 2>&0'
 
 
 class Console(Terminal):
-    """Root's interactive shell on a node."""
+    """Root's interactive shell on a node. With is_real, it runs on /dev/tty9.
 
-    def __init__(self, node: Node) -> None:
+    answers: {pattern of a prompt: the line to type}. questions: the prompts that were answered.
+    """
+
+    def __init__(self, node: Node, *, is_real: bool = False) -> None:
+        shell = ["script", "--quiet", "--command", _ON_TTY9, "/dev/null"] if is_real else shlex.split(_SHELL)
         # The shell's session must be inside the node's PID namespace, for job control and for Proxmox VE's workers.
-        shell = ["env", "--chdir=/root", "PS1=[status $?]# ", "setsid", "--ctty", "--wait", "bash", "--norc"]
-        super().__init__([*node.enter(), *shell, "--noediting"], Path("/"), os.environ, timeout=300)
+        session = ["env", "--chdir=/root", "setsid", "--ctty", "--wait"]
+        super().__init__([*node.enter(), *session, *shell], Path("/"), os.environ, timeout=300)
+        self.answers = dict(_ANSWERS)
+        self.questions: list[str] = []
         self._command_line = 0
         self.answer(SHELL_PROMPT, "")
 
@@ -51,10 +61,11 @@ class Console(Terminal):
     def wait_for(self, pattern: str = SHELL_PROMPT) -> str:
         """Answers the questions of the running command until it prints this text, and returns its output."""
         while True:
-            self.answer("|".join([pattern, SHELL_PROMPT, *_ANSWERS]), "")
-            answers = [answer for prompt, answer in _ANSWERS.items() if re.search(prompt, self.lines[-1])]
+            self.answer("|".join([pattern, SHELL_PROMPT, *self.answers]), "")
+            answers = [answer for prompt, answer in self.answers.items() if re.search(prompt, self.lines[-1])]
             if not answers:
                 break
+            self.questions.append(self.lines[-1])
             self.answer("", f"{answers[0]}\n")
         output = "\n".join(self.lines[self._command_line :])
         assert re.search(pattern, output), f"the command has ended without printing: {pattern}"

@@ -42,6 +42,10 @@ class Workstation:
         self._env = {**os.environ, "PYTHONPATH": str(ROOT)}
         self.signer = create_key(folder / "signer")
 
+    def open_terminal(self, *arguments: str) -> Terminal:
+        """Starts pvegen on a terminal."""
+        return Terminal([*_PVEGEN, *arguments], self.folder, self._env, timeout=300)
+
     def pvegen(self, status: int, *arguments: str) -> str:
         done = subprocess.run(
             [*_PVEGEN, *arguments], cwd=self.folder, env=self._env,
@@ -87,7 +91,7 @@ class Medium(Workstation):
 
     def pull_one_value(self) -> None:
         """Takes the only differing value of the fetched report into the description."""
-        with Terminal([*_PVEGEN, "pull", "--facts", "mypve.report"], self.folder, self._env, timeout=300) as terminal:
+        with self.open_terminal("pull", "--facts", "mypve.report") as terminal:
             terminal.answer(r"\[y/N\] ", "y\n")
             terminal.answer("among them: ", "yes\n")
             assert terminal.finish() == 0, terminal.lines
