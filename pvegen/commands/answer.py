@@ -24,6 +24,7 @@ from pvegen.tables.install.answers import RootLogin, render_answer_file
 from pvegen.tables.install.crypt import hash_password, is_password_hash
 from pvegen.tables.install.derivation import (
     derive_installation,
+    fits_any_machine,
     has_data_disks,
     is_installation_described,
     is_positional_name,
@@ -226,6 +227,8 @@ def _print_answer_summary(view: View, target: Target, output: Path, login: RootL
     width = max(map(len, settings)) + len(".toml")
     for name, installation in settings.items():
         print(_format("erases", file=f"{name}.toml", width=width, disks=", ".join(installation.disks)))
+    if unbound := [f"{name}.toml" for name, installation in settings.items() if fits_any_machine(installation)]:
+        print(_format("any_machine", files=", ".join(unbound)))
     print(_format("login", keys=", ".join(split_login_key(key)[1] for key in login.keys)))
 
     first = view.nodes[0].name

@@ -43,6 +43,21 @@ _WORLDWIDE_NAME = re.compile(
 _SERIAL_NAME = re.compile(r"wwn-.+|nvme-uuid\..+|scsi-8.+|(?:ata-|nvme-|scsi-[1S]).+_.+")
 # Hypervisors number the disks of each VM in the same way.
 _VIRTUAL_MODEL = re.compile(r"QEMU|VMware|Virtual", re.IGNORECASE)
+BY_PATH = "/dev/disk/by-path/"
+# The values of ID_PATH that name a slot of this machine (builtin_path_id in systemd's udev-builtin-path_id.c). Other
+# paths can lead to a removable disk, or to a LUN that other machines use. verify_blockdev_path in PVE::Diskmanage
+# accepts any link to a disk.
+_LOCAL_SLOT = re.compile(
+    r"""
+    pci-[0-9a-f:.]+ (?:-pci-[0-9a-f:.]+)?           # the controller, also behind Intel VMD; nothing follows for virtio
+    (?: -nvme-[0-9]+
+      | -ata-[0-9]+ (?:\.[0-9]+){0,2}               # handle_scsi_ata
+      | -sas (?:-exp0x[0-9a-f]+)? -phy[0-9]+ -lun-0  # handle_scsi_sas; a disk array has a wide port or further LUNs
+      | -scsi-0 (?::[0-9]+){3}                      # handle_scsi_default, which numbers further hosts unreliably
+    )?
+    """,
+    re.VERBOSE,
+)
 POOL_KINDS = ("zfs", "lvmthin", "directory")
 """The keys of a node that hold pools. The API's paths have the same names."""
 
@@ -50,7 +65,7 @@ POOL_KINDS = ("zfs", "lvmthin", "directory")
 class DiskIdentity(NamedTuple):
     """The physical disk that a device name refers to.
 
-    - `disk`: its worldwide ID, or else its name in /dev/disk/by-id.
+    - `disk`: its worldwide ID, or else its name in /dev/disk/by-id, or the path of its slot.
     - `partition`: the number of the partition, or "" for the whole disk.
     - `is_unique`: whether `disk` is globally unique, so that no other node can have a different disk of that name.
     """
@@ -72,9 +87,23 @@ def identify_disk(path: str) -> DiskIdentity:
     name, partition = match.groups(default="")
     if worldwide := _WORLDWIDE_NAME.fullmatch(name):
         return DiskIdentity(worldwide["id"], partition, is_unique=True)
+    if name.startswith(BY_PATH):
+        # The disk on ATA port N has the names ata-N.0 and ata-N (ID_PATH_ATA_COMPAT).
+        return DiskIdentity(re.sub(r"(-ata-[0-9]+)$", r"\1.0", name), partition, is_unique=False)
     is_unique = bool(_SERIAL_NAME.fullmatch(name)) and not _VIRTUAL_MODEL.search(name)
     # The first namespace of an NVMe disk has a second name that ends with its number.
     return DiskIdentity(name.removesuffix("_1") if name.startswith("nvme-") else name, partition, is_unique=is_unique)
+
+
+def is_reliable_disk_name(path: str) -> bool:
+    """Returns whether a name in /dev/disk identifies a disk by its ID, or by a slot of a local PCI controller."""
+    disk = identify_disk(path).disk
+    return not disk.startswith(BY_PATH) or bool(_LOCAL_SLOT.fullmatch(disk.removeprefix(BY_PATH)))
+
+
+def convert_to_path_tag(slot: str) -> str:
+    """Returns the ID_PATH_TAG of an ID_PATH (add_id_tag in udev-builtin-path_id.c). A tag stays as it is."""
+    return re.sub(r"[^A-Za-z0-9-]+", "_", slot).strip("_")
 
 
 class PoolStorage(NamedTuple):

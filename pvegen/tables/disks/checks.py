@@ -12,7 +12,7 @@ from pvegen.pve import disks
 from pvegen.pve.storage import OWN
 from pvegen.tables.disks.derivation import LocalPool, list_local_pools
 from pvegen.tables.disks.model import Zfs
-from pvegen.tables.install.derivation import derive_installation, locate_install_key
+from pvegen.tables.install.derivation import derive_installation, get_slot_tag, locate_install_key
 
 
 class _DiskUse(NamedTuple):
@@ -101,9 +101,11 @@ def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
 
 
 def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPool], uses: list[_DiskUse]) -> None:
-    """Reports each disk of the node that is among the earlier USES of any node, and adds the others to them."""
+    """Reports each disk with an unreliable name, or among the earlier USES of any node. Adds the new ones to USES."""
     node_disks = _list_valid_ceph_disks(context, node) | _list_valid_disks(context, pools)
     for path, disk in node_disks.items():
+        if not disks.is_reliable_disk_name(disk):
+            context.report("disk_path_not_local", path, value=disk)
         identity = disks.identify_disk(disk)
         # Another node's disk of the same name is the same disk only if that name is globally unique.
         comparable = (use for use in uses if use.node == node.name or identity.is_unique)
@@ -155,7 +157,10 @@ def _check_installer_disks(context: CheckContext, node: NodeView, pools: list[Lo
 
 
 def _is_installer_disk(disk: str, selector: str) -> bool:
-    """Returns whether udev derives this by-id name from a selector like ID_SERIAL=X (60-persistent-storage.rules)."""
+    """Returns whether udev derives this name from a selector like ID_SERIAL=X (60-persistent-storage.rules)."""
+    if disk.startswith(disks.BY_PATH):
+        slot = disks.identify_disk(disk).disk.removeprefix(disks.BY_PATH)
+        return get_slot_tag(selector) == disks.convert_to_path_tag(slot)
     key, _, value = selector.partition("=")
     bus, _, name = disk.rpartition("/")[2].partition("-")
     # An NVMe disk has a second name that ends with its namespace.

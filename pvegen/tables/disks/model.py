@@ -16,9 +16,9 @@ POOL_NAME = kinds.make_regex_value_type(
     "pool name", "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]", error_name="invalid_local_pool_name", max_length=30
 )
 WHOLE_DISK = kinds.make_regex_value_type(
-    "whole disk in /dev/disk/by-id",
-    "/dev/disk/by-id/(?!.*-part[0-9]+$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*",
-    error_name="not_whole_disk_by_id",
+    "whole disk in /dev/disk/by-id or by-path",
+    "/dev/disk/by-(?:id|path)/(?!.*-part[0-9]+$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*",
+    error_name="not_persistent_whole_disk",
     max_length=250,
 )
 SIZE = "([1-9][0-9]{0,6}) ?([MGT])(?:iB)?"
@@ -59,7 +59,7 @@ def _declare_name(doc: str, *, api_path: str, example: str) -> Any:
 
 
 def _declare_device(example: str) -> Any:
-    doc = "The disk, as `ls -l /dev/disk/by-id` shows it. It must be empty, and **formatting is irreversible**."
+    doc = "The disk, by its ID or by its local slot. It must be empty, and **formatting is irreversible**."
     return declare_toml_key(WHOLE_DISK, doc, applied_to="`--device`", example=example)
 
 
@@ -99,7 +99,7 @@ class Zfs(Table):
     )
     devices: tuple[str, ...] = declare_toml_key(
         ListOf(WHOLE_DISK, at_least=1),
-        "The disks, as `ls -l /dev/disk/by-id` shows them. They must be empty, and **formatting is irreversible**.",
+        "The disks, by their IDs or by their local slots. They must be empty, and **formatting is irreversible**.",
         applied_to="`--devices`",
         example='["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB3EF", "/dev/disk/by-id/ata-ST4000NM0035_ZC1AB4GH"]',
     )

@@ -19,16 +19,14 @@ from pvegen.tables.install.derivation import (
     LVM,
     Installation,
     derive_installation,
+    get_slot_tag,
     has_install_settings,
     is_installation_described,
     list_named_nics,
     locate_install_key,
 )
-from pvegen.tables.install.kinds import NicName
+from pvegen.tables.install.kinds import SERIAL_PREFIXES, NicName
 from pvegen.tables.install.model import ZFS_OPTIONS, Install
-
-# Properties that identify one physical disk. ID_PATH identifies a port, so nodes can share it.
-_SERIAL = ("ID_SERIAL", "ID_WWN")
 
 
 def check_installer_settings(context: CheckContext) -> None:
@@ -99,15 +97,18 @@ def _check_install_disks(
         return
 
     properties = [disk.partition("=")[0] for disk in settings.disks if "=" in disk]
+    slots = [tag for tag in map(get_slot_tag, settings.disks) if tag]
     if properties and len(properties) < len(settings.disks):
         context.report("disk_names_mixed_with_properties", path)
     elif len(set(properties)) < len(properties):
         repeated = next(name for number, name in enumerate(properties) if name in properties[:number])
         context.report("disk_property_used_twice", path, name=repeated)
+    elif len(slots) == 2 and slots[0] == slots[1]:
+        context.report("install_slot_used_twice", path)
     _check_raid_disk_count(context, node, settings, path)
 
     for number, disk in enumerate(settings.disks):
-        if not disk.startswith(_SERIAL):
+        if not disk.startswith(SERIAL_PREFIXES):
             continue
         first_node_index = node_by_serial.setdefault(disk, node.index)
         if first_node_index != node.index:

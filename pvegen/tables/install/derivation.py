@@ -8,7 +8,8 @@ from typing import Any, NamedTuple
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.document.source import Path
-from pvegen.tables.install.kinds import NicName
+from pvegen.pve.disks import convert_to_path_tag
+from pvegen.tables.install.kinds import SERIAL_PREFIXES, NicName
 from pvegen.tables.install.model import ZFS_OPTIONS, Install
 
 LVM = ("ext4", "xfs")
@@ -80,6 +81,23 @@ def locate_install_key(view: View, node: NodeView, key: str) -> Path:
 def _get_install_value(view: View, node: NodeView, key: str) -> Any:
     table = node.node.install if locate_install_key(view, node, key)[0] == "node" else view.description.install
     return getattr(table, key) if table is not None else Install.KEYS[key].default
+
+
+def get_slot_tag(disk: str) -> str | None:
+    """Return the ID_PATH_TAG of the slot that an item of `disks` selects, or None if it selects no slot."""
+    key, _, value = disk.partition("=")
+    return convert_to_path_tag(value) if key in ("ID_PATH", "ID_PATH_TAG") else None
+
+
+def fits_any_machine(settings: Installation) -> bool:
+    """Return whether the answer file also installs, and so erases, another machine of the same model.
+
+    The installer stops before it writes if no NIC has the MAC address (get_network_settings), or if it finds too few
+    disks for the RAID level.
+    """
+    has_mac = ":" in settings.nic
+    found_anywhere = [disk for disk in settings.disks if not disk.startswith(SERIAL_PREFIXES)]
+    return not has_mac and len(found_anywhere) >= LEAST_DISKS[settings.raid or "raid0"]
 
 
 def has_data_disks(view: View, node: NodeView) -> bool:

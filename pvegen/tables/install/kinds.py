@@ -30,10 +30,13 @@ _MAIL = rf"[A-Za-z0-9._%+-]+@{_PART}(?:\.{_PART})*"
 _PLACEHOLDER = "mail@example.invalid"
 
 # The udev properties that are unique for each disk of a machine. A value without wildcards matches exactly.
-DISK_PROPERTIES = ("ID_SERIAL", "ID_SERIAL_SHORT", "ID_WWN_WITH_EXTENSION", "ID_PATH")
+DISK_PROPERTIES = ("ID_SERIAL", "ID_SERIAL_SHORT", "ID_WWN_WITH_EXTENSION", "ID_PATH", "ID_PATH_TAG")
+SERIAL_PREFIXES = ("ID_SERIAL", "ID_WWN")
+"""The properties that identify one physical disk. The others identify a slot, so nodes can share them."""
 _DISK = (
     r"(?:sd|vd|hd|xvd)[a-z]{1,3}|nvme\d{1,3}n\d{1,3}|mmcblk\d{1,2}"
-    rf"|(?:{'|'.join(DISK_PROPERTIES)})=[A-Za-z0-9_.:+@/#-]+"
+    r"|(?!ID_PATH_TAG=.*[^A-Za-z0-9_-])"  # udev replaces all other characters in a tag
+    rf"(?:{'|'.join(DISK_PROPERTIES)})=[A-Za-z0-9_.:+@/#-]+"
 )
 
 # NetworkInterfacePinningOptions::verify in proxmox-installer-common.

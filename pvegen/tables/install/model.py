@@ -66,8 +66,8 @@ class Install(Table):
     disks: tuple[str, ...] = declare_toml_key(
         ListOf(kinds_install.DISK),
         "The system disks, **which the installer erases**. Give either kernel names or, for each disk, a udev "
-        "property that is unique on the machine. Beside data disks, use serial numbers: kernel names can change. "
-        "`lsblk -o NAME,SIZE,MODEL,SERIAL` lists the disks.",
+        "property that is unique on the machine. Beside data disks, use serial numbers or slots (`ID_PATH`, "
+        "`ID_PATH_TAG`): kernel names can change. `lsblk -o NAME,SIZE,MODEL,SERIAL` lists the disks.",
         applied_to=_ANSWER + "`disk-setup.disk-list` or `filter`",
         example='["ID_SERIAL=Samsung_SSD_870_S5RX01"]',
         default=(),

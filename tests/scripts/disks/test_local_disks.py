@@ -38,7 +38,7 @@ POOLS = TANK + THIN + DIRECTORY
 @pytest.fixture(scope="module")
 def fresh_box() -> Iterator[Sandbox]:
     with Sandbox("pve-9", hostname="pve1") as node:
-        install_mock_disks(node, "abcdefghijklmnopqz")
+        install_mock_disks(node, "abcdefghijklmnopqsz")
         node.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n")
         node.run("systemctl start pve-cluster").check()
         yield node
@@ -185,6 +185,19 @@ def test_unusable_disks_and_name_or_mount_point_conflicts_are_refused(
     (failure,) = run_step(box, tables, "apply").expect(78).failures
     assert fault in failure
     assert read_mock_disk(box, "z") == {}
+
+
+def test_a_pool_in_a_slot_is_created_only_on_an_empty_disk(box: Sandbox) -> None:
+    slot = "/dev/disk/by-path/pci-0000:00:17.0-ata-3.0"
+    box.run(f"mkdir -p /dev/disk/by-path && ln -s ../../sds {slot}").check()
+    table = format_pool_table("zfs", "slot", "s", raidlevel="single").replace(get_disk_path("s"), slot)
+    write_mock_disk(box, "s", {"other": "ext4"})
+    (failure,) = run_step(box, table, "apply").expect(78).failures
+    assert slot in failure and "signature ext4" in failure
+
+    write_mock_disk(box, "s", {})
+    assert run_step(box, table, "apply").expect(0).changes == 2
+    run_step(box, table, "verify").expect(0)
 
 
 def test_no_second_pool_gets_the_name_of_an_exported_one(box: Sandbox) -> None:

@@ -69,6 +69,7 @@ address = "203.0.113.11/24"
 fingerprint = "40:41:42:43:44:45:46:47:48:49:4A:4B:4C:4D:4E:4F:50:51:52:53:54:55:56:57:58:59:5A:5B:5C:5D:5E:5F"
 zfs = [{ name = "tank", raidlevel = "single", devices = ["/dev/disk/by-id/ata-A1"] }]
 osd = [{ dev = "/dev/disk/by-id/ata-B1", encrypted = true }]
+ceph_disks = ["/dev/disk/by-path/pci-0000:00:14.0-usb-0:1:1.0-scsi-0:0:0:0"]
 
 [[node]]
 name = "pve2"

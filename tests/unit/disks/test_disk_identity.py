@@ -45,12 +45,3 @@ def test_a_name_that_different_disks_share_may_be_on_every_node(name: str) -> No
 
 def test_different_disks_are_accepted() -> None:
     assert list_errors(f"wwn-0x{ID}", f"by-id/wwn-0x{ID[:-1]}3", "pve1") == []
-
-
-def test_the_path_of_a_lun_may_be_on_every_node() -> None:
-    """A target can map a different LUN for each initiator."""
-    disks = 'ceph_disks = ["/dev/disk/by-path/ip-10.0.0.5:3260-iscsi-iqn.2001-05.org.example:san-lun-1"]\n'
-    text = workstation.describe_small_cluster(target="pve-9", nodes=("pve1", "pve2"))
-    text = text.replace("[[node]]\n", f"[[node]]\n{disks}") + '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
-    assert text.count(disks) == 2
-    assert [one.code for one in load_description_text("cluster.toml", text).diagnostics if not one.is_warning] == []

@@ -189,6 +189,41 @@ def run_answer(*arguments: str) -> int:
     return errors.run_with_error_handling(run, ["answer", *arguments])
 
 
+SLOTS = {"ID_PATH": "pci-0000:01:00.0-nvme-1", "ID_PATH_TAG": "pci-0000_82_00_0-nvme-1"}
+SLOT_MIRROR = [f"{key}={value}" for key, value in SLOTS.items()]
+
+
+def test_identical_servers_share_a_mirror_of_two_slots(workstation: Path) -> None:
+    (workstation / "cluster.toml").write_text(DESCRIPTION.replace('["sda", "sdb"]', str(SLOT_MIRROR)))
+    assert run_answer("--password-hash", "hash") == 0
+    for node in ("pve2", "pve3"):
+        made = tomllib.loads((workstation / f"answers/{node}.toml").read_text())["disk-setup"]
+        assert made == {"filesystem": "zfs", "filter": SLOTS, "zfs": {"raid": "raid1"}}
+
+
+@pytest.mark.parametrize(
+    ("keys", "fits_any"),
+    [
+        (f"install.disks = {SLOT_MIRROR}", True),
+        (f"install.disks = {SLOT_MIRROR[:1]}", True),
+        ('install.disks = ["sda", "sdb"]', True),
+        (f'install.disks = {SLOT_MIRROR}\nmac = "52:54:00:00:04:01"', False),
+        (f'install.disks = {SLOT_MIRROR}\ninstall.nic_names = ["eno1=52:54:00:00:04:01"]', False),
+        (f"install.disks = {[SLOT_MIRROR[0], 'ID_SERIAL=A1']}", False),
+        (f'install.disks = {[SLOT_MIRROR[0], "ID_SERIAL=A1"]}\ninstall.raid = "raid0"', True),
+    ],
+)
+def test_the_summary_names_the_files_that_erase_any_machine(
+    keys: str, fits_any: bool, workstation: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    node = f'[[node]]\nname = "pve4"\naddress = "10.0.0.14/24"\n{keys}\n'
+    (workstation / "cluster.toml").write_text(DESCRIPTION + node)
+    assert run_answer("--password-hash", "hash") == 0
+    lines = capsys.readouterr().out.splitlines()
+    notice = format_message("answer", "any_machine", files="pve4.toml").splitlines()
+    assert [line in lines for line in notice] == [fits_any, fits_any]
+
+
 @pytest.mark.parametrize(
     ("described", "options", "authorized", "warns"),
     [

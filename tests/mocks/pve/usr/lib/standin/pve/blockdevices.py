@@ -45,7 +45,7 @@ def write_disk(path: str, content: dict[str, Any]) -> None:
     """Stores a disk's content, and creates or removes the devices of its partitions as the kernel and udev would."""
     name = split_device(path)[0]
     (DISKS / name).write_text(json.dumps(content))
-    links = [link for link in BY_ID.iterdir() if link.is_symlink() and link.resolve().name == name]
+    links = [link for link in BY_ID.parent.glob("by-*/*") if link.is_symlink() and link.resolve().name == name]
     for number in "19":
         partition = Path(f"/dev/{name}{number}")
         partition_links = [Path(f"{link}-part{number}") for link in links]
