@@ -63,6 +63,8 @@ results=/run/pvegen/all-nodes
 
 {% include 'all_nodes/consoles.sh' %}
 
+{% include 'all_nodes/trials.sh' %}
+
 {% include 'all_nodes/apply.sh' %}
 
 {% include 'all_nodes/secrets.sh' %}
@@ -90,6 +92,8 @@ results=/run/pvegen/all-nodes
 {% include 'console/screen.runtime.sh' %}
 
 {% include 'console/prompts.runtime.sh' %}
+
+{% include 'console/trial.runtime.sh' %}
 
 {% include 'engine/login.runtime.sh' %}
 

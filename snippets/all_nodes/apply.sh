@@ -79,7 +79,9 @@ can_remove_more() {
 are_plans_approved() {
     for covered_node in $driven_nodes; do
         [ -e "$results/approved/$covered_node.plan" ] || return 1
-        is_plan_covered "$results/$covered_node.plan" "$results/approved/$covered_node.plan" || return 1
+        # The first node makes the trial that was shown for a joining node.
+        drop_known_trial "$results/$covered_node.plan" "$results"/approved/*.plan |
+            is_plan_covered - "$results/approved/$covered_node.plan" || return 1
     done
 }
 
@@ -113,9 +115,7 @@ list_plan_notices() {
     if with_results plan "$driven_nodes" has_mark can-lock-out; then
         echo 'Only the logins between nodes are tested, not your access from outside.'
     fi
-    if with_results plan "$driven_nodes" has_mark on-trial; then
-        printf '%s\n' {{ m("ask.firewall_trial") }} "  sh /root/$here.sh confirm"
-    fi
+    if with_results plan "$driven_nodes" has_mark on-trial; then describe_firewall_trial "/root/$here.sh"; fi
     if withholds_removals && with_results plan "$driven_nodes" has_planned_removals; then
         echo 'The removals stay pending, because --allow-removals is not given.'
     fi
@@ -164,6 +164,7 @@ apply_plans() {
         fi
         if has_mark changes-logins "$driven_plan"; then has_changed_logins=yes; fi
         apply_node "$driven_node"
+        plan_after_trial "$driven_node"
         rm -f "$driven_plan"
         # A plan's changes may all be conditional, such as those that wait for a secret.
         if [ "$(count_changes <"$results/$driven_node.output")" = 0 ]; then

@@ -12,7 +12,8 @@ find_console_node() {
         place=remote
         # The node's turn comes only after those of the nodes before it.
         if [ -z "$console_node" ] && is_at_console "$judged_node"; then place=console; fi
-        if ! unsafe_step=$(is_safe_to_drive "$place" <"$results/$judged_node.plan"); then
+        save_remaining_plan "$judged_node"
+        if ! unsafe_step=$(is_safe_to_drive "$place" <"$results/$judged_node.remaining"); then
             console_nodes="$console_nodes $judged_node"
             if [ -z "$console_node" ]; then console_node=$judged_node console_step=$unsafe_step; fi
         elif [ -z "$console_node" ]; then

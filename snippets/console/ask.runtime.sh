@@ -78,9 +78,7 @@ review_asked_plan() {
 # print_ask_notice: prints what the user must know before approving $asked_plan.
 print_ask_notice() {
     if [ -n "$reviewed_plan" ]; then printf '%s\n' {{ m("ask.further_changes") }}; fi
-    if has_mark on-trial "$asked_plan"; then
-        printf '%s\n' {{ m("ask.firewall_trial") }} "    sh $again confirm"
-    fi
+    if has_mark on-trial "$asked_plan"; then describe_firewall_trial "$again"; fi
 }
 
 # end_declined: exits because the user has not approved a plan.

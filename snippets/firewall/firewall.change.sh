@@ -3,7 +3,7 @@
 # The script and the guards communicate through files in $firewall_trial, a directory in /etc/pve:
 #   1. The script stages old.FILE and new.FILE, and creates "pending". Each guard answers with before.NODE.
 #   2. The script installs the new files, and creates "written". Each guard answers with loaded.NODE or error.NODE.
-#   3. If a new login must confirm the change, the script creates "ready".
+#   3. If the change needs a confirmation, the script creates "ready". At a real console, it keeps rewriting "asking".
 #   4. "pending" is renamed to "kept" or to "reverting". Only one of these renames can succeed.
 # $run_output is the message that a failure shows, so it is set before the commands that can fail.
 {!# The "merge" has computed the new files in memory, and list_firewall_records reads its result. A FILE is "cluster" or
@@ -70,7 +70,7 @@ install_firewall_files() {
 }
 
 # try_firewall: installs the files under the protection of a guard on each member. They stay if the nodes load them,
-# and, if they can lock somebody out, a new login confirms them.
+# and, if they can lock somebody out, the administrator confirms them.
 try_firewall() {
     stop_if_guests_are_cut_off
     if needs_firewall_trial; then prepare_firewall_login_test; fi
@@ -87,7 +87,7 @@ try_firewall() {
         fi
     fi
     # After a confirmation, "pending" is gone. This then does nothing, and the merged files stay.
-    mv "$firewall_trial/pending" "$firewall_trial/reverting" 2>/dev/null
+    request_firewall_revert
     if ! wait_for {{ m("firewall.reverted") }} 120 is_firewall_trial_over; then
         run_output={{ m("firewall.not_reverted") }}
         return 1
@@ -108,13 +108,17 @@ prepare_firewall_login_test() {
     if [ -n "$nftables" ]; then
         note "also: "{{ m("firewall.nftables", nodes=v("$nftables")) }}' '{{ m("firewall.nftables_do") }}
     fi
+    if is_firewall_confirmed_here; then find_member_logins; fi
 }
 
-# wait_for_firewall_confirmation: asks for a new login, and waits for it. "confirm" accepts no earlier login.
+# wait_for_firewall_confirmation: asks at a real console, or waits for a new login. "confirm" accepts no earlier login.
 wait_for_firewall_confirmation() {
     run_output={{ m("firewall.not_written") }}
     date +%s.%N >"$firewall_trial/ready" || return 1
-    if is_run_from_workstation; then
+    if is_firewall_confirmed_here; then
+        confirm_firewall_at_console
+        return 0
+    elif is_run_from_workstation; then
         announce {{ m("firewall.trying_remote") }}
         # pvegen/remote/firewall.py reads this line.
         echo "pvegen-firewall-trial $guarded_nodes"
@@ -131,6 +135,11 @@ end_firewall_trial() {
     mv "$firewall_trial/pending" "$firewall_trial/kept" 2>/dev/null || return 1
     rm -rf "$firewall_trial"
     return 0
+}
+
+# request_firewall_revert: has the guards restore the previous files, unless the trial is already decided.
+request_firewall_revert() {
+    mv "$firewall_trial/pending" "$firewall_trial/reverting" 2>/dev/null
 }
 
 # start_firewall_guards: begins the trial, and sets $guarded_nodes. It skips members that are down.
@@ -205,13 +214,22 @@ keep_firewall() {
     if ! is_login_newer_than "$(cat "$firewall_trial/ready" 2>/dev/null)"; then
         end_call 1 {{ m("firewall.old_login", script=v("$again")) }}
     fi
-    for other in $other_nodes; do
-        if [ ! -e "$firewall_trial/loaded.${other%%=*}" ]; then continue; fi
-        # The member must accept a login, and have quorum: only then is /etc/pve writable.
-        try_query ssh_to "$other" 'find /etc/pve/local -prune -perm -200 | grep -q .' >/dev/null ||
-            end_call 1 {{ m("firewall.cut_off", node=v("${other%%=*}")) }}
+    for other in $(list_trial_members); do
+        has_member_quorum "$other" || end_call 1 {{ m("firewall.cut_off", node=v("${other%%=*}")) }}
     done
     end_firewall_trial || end_call 1 {{ m("firewall.not_confirmed") }}
     say {{ m("firewall.confirmed") }}
     exit 0
+}
+
+# list_trial_members: prints NAME=ADDRESS for each other member that has loaded the new rules.
+list_trial_members() {
+    for trial_member in $other_nodes; do
+        if [ -e "$firewall_trial/loaded.${trial_member%%=*}" ]; then printf '%s\n' "$trial_member"; fi
+    done
+}
+
+# has_member_quorum NAME=ADDRESS: returns whether the member accepts a login, and its /etc/pve is writable.
+has_member_quorum() {
+    try_query ssh_to "$1" 'find /etc/pve/local -prune -perm -200 | grep -q .' >/dev/null
 }

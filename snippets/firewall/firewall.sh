@@ -6,7 +6,7 @@
 #   $new_enable   the value that the merge gives that option; empty if it stays as it is
 #   $is_removing  1 if the merge also removes undescribed objects. Only $maker, the first node, does that, by a plan
 # CHAPTER firewall {{ digest }}
-{!# A "trial" is a change that is reverted unless a new login confirms it. The line "@complete" says that a section may
+{!# A "trial" is a change that is reverted unless it is confirmed. The line "@complete" says that a section may
     have only described entries. #!}
 
 # The described lines that want_firewall applies. See firewall/model.awk below.
@@ -44,7 +44,7 @@ want_only_ports() {
 }
 
 # want_firewall 0|1 [unless-off]: applies the described lines, and disables or enables the firewall. A change that can
-# lock somebody out is reverted unless a new login confirms it. With unless-off, a firewall that was disabled manually
+# lock somebody out is reverted unless it is confirmed. With unless-off, a firewall that was disabled manually
 # stays disabled.
 want_firewall() {
     if [ "$phase" = need ]; then

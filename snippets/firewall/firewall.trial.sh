@@ -1,6 +1,6 @@
 # --- Whether a firewall change is on trial, and who can confirm it
-{!# A change "on trial" is reverted unless the administrator confirms it from a new login. An older login proves
-    nothing, because established connections always pass the firewall. #!}
+{!# A change "on trial" is reverted unless the administrator confirms it, at a real console or from a new login.
+    An older login proves nothing, because established connections always pass the firewall. #!}
 
 # This directory exists while a change is on trial. See print_firewall_guard.
 firewall_trial=/etc/pve/pvegen-firewall

@@ -9,6 +9,7 @@
 #   error.NAME   why that node has not loaded them
 #   loaded.NAME  it has, or it is no worse off than before
 #   ready        a login can confirm the change; it contains the time
+#   asking       its content changes for as long as the script waits for an answer at the console
 trial=/etc/pve/pvegen-firewall
 node=$(uname -n)
 node=${node%%.*}
@@ -16,7 +17,7 @@ node=${node%%.*}
 # The time limit of each stage. Each is longer than the node script's own wait, so that the script normally decides.
 seconds_to_write=180 # from the start of this guard until "written"
 seconds_to_load=110 # from "written" until "ready"
-seconds_to_confirm=65 # from "ready" until the confirmation
+seconds_to_confirm=65 # from "ready", or the last change of "asking", until the confirmation
 # pve-firewall updates the rules every 10 seconds. After this time, it has tried to load a changed file.
 seconds_to_settle=25
 seconds_between_probes=2
@@ -28,6 +29,7 @@ follow_trial() {
     settled_at=$((now + seconds_to_settle))
     is_written=''
     is_ready=''
+    last_asking=''
     has_corosync_rules=''
     while sleep 1; do
         read_uptime
@@ -69,6 +71,9 @@ advance_trial() {
         mv "$trial/pending" "$trial/reverting"
     elif [ -z "$is_ready" ] && [ -e "$trial/ready" ]; then
         is_ready=yes
+        revert_at=$((now + seconds_to_confirm))
+    elif asking=$(cat "$trial/asking" 2>/dev/null) && [ "$asking" != "$last_asking" ]; then
+        last_asking=$asking
         revert_at=$((now + seconds_to_confirm))
     elif [ ! -e "$trial/before.$node" ]; then
         probe_previous_rules

@@ -30,6 +30,7 @@ UNWRAPPED_MESSAGES = {
     "acme.order_info",
     "acme.remains",
     "api.option",
+    "ask.firewall_question",
     "ask.firewall_trial",
     "ask.further_changes",
     "bridges.accept_do",

@@ -1,0 +1,16 @@
+# --- Where a firewall change is confirmed. This part needs no other function or variable of the script
+
+# is_real_console: returns whether the administrator is at the node's screen or serial port, which no firewall rule can
+# cut off. The web interface's shell is a pseudo-terminal. all_nodes.sh passes its own terminal in PVEGEN_TERMINAL.
+is_real_console() {
+    printf '%s\n' "${PVEGEN_TERMINAL:-$(tty)}" | grep -q -x -E -e '/dev/(tty|ttyS|ttyAMA|hvc)[0-9]+'
+}
+
+# describe_firewall_trial SCRIPT: prints how the administrator will confirm a firewall change.
+describe_firewall_trial() {
+    if is_real_console; then
+        printf '%s\n' {{ m("ask.firewall_question") }}
+    else
+        printf '%s\n' {{ m("ask.firewall_trial") }} "  sh $1 confirm"
+    fi
+}
