@@ -1668,7 +1668,8 @@ find_console_node() {
         place=remote
         # The node's turn comes only after those of the nodes before it.
         if [ -z "$console_node" ] && is_at_console "$judged_node"; then place=console; fi
-        if ! unsafe_step=$(is_safe_to_drive "$place" <"$results/$judged_node.plan"); then
+        save_remaining_plan "$judged_node"
+        if ! unsafe_step=$(is_safe_to_drive "$place" <"$results/$judged_node.remaining"); then
             console_nodes="$console_nodes $judged_node"
             if [ -z "$console_node" ]; then console_node=$judged_node console_step=$unsafe_step; fi
         elif [ -z "$console_node" ]; then
@@ -1754,6 +1755,81 @@ list_console_commands() {
     done
 }
 
+# --- Firewall changes on trial. Only this node makes them, because it has the terminal for the confirmation
+# A node's own rule is a change in two plans: that node's, and the first node's. Whichever script runs at the console
+# makes it. The other script finds it done, or leaves it pending because it has no terminal.
+
+# The node scripts do not get this script's standard input.
+PVEGEN_TERMINAL=$(tty)
+export PVEGEN_TERMINAL
+
+# save_remaining_plan NODE: writes NODE.remaining, which is its plan without a trial that this node makes for it.
+save_remaining_plan() {
+    covering_plan=/dev/null
+    if can_make_trial_for "$1"; then
+        covering_plan=$results/$here.plan
+        # The first node changes the files of all members. Its lines can differ, because it also removes rules.
+        if [ "$here" = "$first_node" ]; then covering_plan=$results/$1.plan; fi
+    fi
+    drop_known_trial "$results/$1.plan" "$covering_plan" >"$results/$1.remaining" ||
+        fail_on_node "$1" 'its plan cannot be read.'
+}
+
+# can_make_trial_for NODE: returns whether this node makes a trial, and that other node would not begin its own.
+can_make_trial_for() {
+    [ "$1" != "$here" ] || return 1
+    is_at_console "$here" || return 1
+    with_results plan "$here" has_mark on-trial || return 1
+    # With --only, a script begins its trial even without a terminal. So its turn must come later.
+    padded_nodes=" $selected_nodes "
+    [ -z "$only" ] || is_word "$1" "${padded_nodes#*" $here "}"
+}
+
+# drop_known_trial PLAN OTHER-PLAN...: prints the plan. It omits a change on trial if the firewall changes of the other
+# plans have each of its added and removed lines.
+drop_known_trial() {
+    filtered_plan=$1
+    shift
+    awk '
+        function end_change() {
+            if (!is_on_trial || !has_known_line || has_unknown_line) printf "%s", change
+            change = is_on_trial = has_known_line = has_unknown_line = ""
+        }
+        /^(change|code) / { end_change(); is_firewall = $0 == "change firewall object firewall" }
+        !is_filtered { if (is_firewall) known[$0]; next }
+        { change = change $0 "\n" }
+        is_firewall && $0 == "mark on-trial" { is_on_trial = 1 }
+        /^[-+]/ && ($0 in known) { has_known_line = 1 }
+        /^[-+]/ && !($0 in known) { has_unknown_line = 1 }
+        END { end_change() }' "$@" is_filtered=1 "$filtered_plan"
+}
+
+# plan_after_trial NODE: if the node has just made a trial, plans again the later nodes that had one too. Their approved
+# plans still bind them. The run ends before a node that still needs a trial.
+plan_after_trial() {
+    has_mark on-trial "$results/$1.plan" && [ "$1" = "$here" ] || return 0
+    replanned_nodes=$(list_trial_nodes "$(drop_words "$driven_nodes" "$1")")
+    if [ -z "$replanned_nodes" ]; then return 0; fi
+    print_wrapped "Planning $(join_words "$replanned_nodes") again ..."
+    run_in_parallel plan_node "$replanned_nodes"
+    for replanned_node in $replanned_nodes; do
+        if [ -e "$results/$replanned_node.plan" ]; then continue; fi
+        print_findings "$replanned_node"
+        fail_on_node "$replanned_node" 'planning has failed.'
+    done
+    for replanned_node in $(list_trial_nodes "$replanned_nodes"); do
+        finish 4 "Stopped before $replanned_node, because its firewall still differs. To continue, run:" \
+            "  $(format_same_command)"
+    done
+}
+
+# list_trial_nodes NODES: prints those whose plan has a change on trial, and is not applied yet.
+list_trial_nodes() {
+    for trial_node in $1; do
+        if with_results plan "$trial_node" has_mark on-trial; then printf '%s ' "$trial_node"; fi
+    done
+}
+
 # --- The command apply
 # A round plans all nodes, gets approval, and applies $driven_nodes: those that this run can change without another
 # console. A node is exposed once it gets a change that can lock the administrator out. A mark is a label on a change in
@@ -1833,7 +1909,9 @@ can_remove_more() {
 are_plans_approved() {
     for covered_node in $driven_nodes; do
         [ -e "$results/approved/$covered_node.plan" ] || return 1
-        is_plan_covered "$results/$covered_node.plan" "$results/approved/$covered_node.plan" || return 1
+        # The first node makes the trial that was shown for a joining node.
+        drop_known_trial "$results/$covered_node.plan" "$results"/approved/*.plan |
+            is_plan_covered - "$results/approved/$covered_node.plan" || return 1
     done
 }
 
@@ -1867,9 +1945,7 @@ list_plan_notices() {
     if with_results plan "$driven_nodes" has_mark can-lock-out; then
         echo 'Only the logins between nodes are tested, not your access from outside.'
     fi
-    if with_results plan "$driven_nodes" has_mark on-trial; then
-        printf '%s\n' 'The firewall change is reverted unless a new login confirms it within a minute. A new login on a second console (Alt+F2) can confirm, but that does not test access from outside. When the script asks for it, log in and run:' "  sh /root/$here.sh confirm"
-    fi
+    if with_results plan "$driven_nodes" has_mark on-trial; then describe_firewall_trial "/root/$here.sh"; fi
     if withholds_removals && with_results plan "$driven_nodes" has_planned_removals; then
         echo 'The removals stay pending, because --allow-removals is not given.'
     fi
@@ -1918,6 +1994,7 @@ apply_plans() {
         fi
         if has_mark changes-logins "$driven_plan"; then has_changed_logins=yes; fi
         apply_node "$driven_node"
+        plan_after_trial "$driven_node"
         rm -f "$driven_plan"
         # A plan's changes may all be conditional, such as those that wait for a secret.
         if [ "$(count_changes <"$results/$driven_node.output")" = 0 ]; then
@@ -4034,6 +4111,23 @@ read_hidden_line() {
     # The reader itself prompts. A signal just before its start would leave the trap waiting for a line.
     sh -c 'printf %s "$1" >/dev/tty && exec head -n 1' sh "$1"
     exit
+}
+
+# --- Where a firewall change is confirmed. This part needs no other function or variable of the script
+
+# is_real_console: returns whether the administrator is at the node's screen or serial port, which no firewall rule can
+# cut off. The web interface's shell is a pseudo-terminal. all_nodes.sh passes its own terminal in PVEGEN_TERMINAL.
+is_real_console() {
+    printf '%s\n' "${PVEGEN_TERMINAL:-$(tty)}" | grep -q -x -E -e '/dev/(tty|ttyS|ttyAMA|hvc)[0-9]+'
+}
+
+# describe_firewall_trial SCRIPT: prints how the administrator will confirm a firewall change.
+describe_firewall_trial() {
+    if is_real_console; then
+        printf '%s\n' 'Stay at this console: the firewall change is reverted unless you confirm it.'
+    else
+        printf '%s\n' 'The firewall change is reverted unless a new login confirms it within a minute. When the script asks for it, log in from outside and run:' "  sh $1 confirm"
+    fi
 }
 
 # --- The login that started this run

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cfb4bc9e89b89e55734cfbad4558e47b2305d388198000d25e22827b9da674ca'
+digest='1bd7cd1e4d0020c1e75f09ddff32c921d1500adb001788ad542dc4926850c0c4'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -73,6 +73,7 @@ if [ "$copy" = "$0" ]; then
             ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
             ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
             ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} \
+            ${PVEGEN_TERMINAL:+PVEGEN_TERMINAL="$PVEGEN_TERMINAL"} \
             ${PVEGEN_TIME:+PVEGEN_TIME="$PVEGEN_TIME"} \
             ${PVEGEN_RETURNS:+PVEGEN_RETURNS="$PVEGEN_RETURNS"} \
             ${PVEGEN_APPLIES:+PVEGEN_APPLIES=yes} \
@@ -7862,7 +7863,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 6932c0988be9b5370accc1560df5642158ebd4767a1d266a34334440583e5be2
+# RUNTIME 0.16.0 etcnet 7d24b0363e031ca57440a602f0c13eb74be108380bef236c80eb60e93e2c9555
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14860,9 +14861,7 @@ review_asked_plan() {
 # print_ask_notice: prints what the user must know before approving $asked_plan.
 print_ask_notice() {
     if [ -n "$reviewed_plan" ]; then printf '%s\n' 'These further changes could not be planned before the earlier ones were made.'; fi
-    if has_mark on-trial "$asked_plan"; then
-        printf '%s\n' 'The firewall change is reverted unless a new login confirms it within a minute. A new login on a second console (Alt+F2) can confirm, but that does not test access from outside. When the script asks for it, log in and run:' "    sh $again confirm"
-    fi
+    if has_mark on-trial "$asked_plan"; then describe_firewall_trial "$again"; fi
 }
 
 # end_declined: exits because the user has not approved a plan.
@@ -15554,6 +15553,23 @@ is_foreign_script() {
 is_needed_by_update() {
     [ -s "$1" ] && is_update_unfinished || return 1
     is_update_script "$1" || ! grep -q -x -F -e "target='$target'" "$1"
+}
+
+# --- Where a firewall change is confirmed. This part needs no other function or variable of the script
+
+# is_real_console: returns whether the administrator is at the node's screen or serial port, which no firewall rule can
+# cut off. The web interface's shell is a pseudo-terminal. all_nodes.sh passes its own terminal in PVEGEN_TERMINAL.
+is_real_console() {
+    printf '%s\n' "${PVEGEN_TERMINAL:-$(tty)}" | grep -q -x -E -e '/dev/(tty|ttyS|ttyAMA|hvc)[0-9]+'
+}
+
+# describe_firewall_trial SCRIPT: prints how the administrator will confirm a firewall change.
+describe_firewall_trial() {
+    if is_real_console; then
+        printf '%s\n' 'Stay at this console: the firewall change is reverted unless you confirm it.'
+    else
+        printf '%s\n' 'The firewall change is reverted unless a new login confirms it within a minute. When the script asks for it, log in from outside and run:' "  sh $1 confirm"
+    fi
 }
 
 # --- Removing an account, a membership or an SSH key that has no undo record. Only "apply --plan" does that.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ac05e005e01022c397842977f3c2207064b2e7f43c98d2af53e4c78b86f1bdac'
+digest='0f025b27b0dd007668d923e731f6c673eb6fa6f09eb585ccc1b7edc904eab22f'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -75,9 +75,7 @@ review_asked_plan() {
 # print_ask_notice: prints what the user must know before approving $asked_plan.
 print_ask_notice() {
     if [ -n "$reviewed_plan" ]; then printf '%s\n' 'These further changes could not be planned before the earlier ones were made.'; fi
-    if has_mark on-trial "$asked_plan"; then
-        printf '%s\n' 'The firewall change is reverted unless a new login confirms it within a minute. A new login on a second console (Alt+F2) can confirm, but that does not test access from outside. When the script asks for it, log in and run:' "    sh $again confirm"
-    fi
+    if has_mark on-trial "$asked_plan"; then describe_firewall_trial "$again"; fi
 }
 
 # end_declined: exits because the user has not approved a plan.

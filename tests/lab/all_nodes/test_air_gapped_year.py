@@ -180,7 +180,7 @@ def update_cluster(site: Site) -> Administrator:
 
 
 def run_with_trials(console: Console, node: Node, command: str, status: int) -> str:
-    """Runs a command, confirms each of its firewall trials on a second console, and returns its output."""
+    """Runs a command, confirms each of its firewall trials from a new login, and returns its output."""
     console.begin(command)
     while True:
         output = console.wait_for(rf"active for[\s\S]*confirm|{SHELL_PROMPT}")

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.terminal import Terminal
-from scripts.firewall_support import CLUSTER_FW
+from scripts.firewall_support import CLUSTER_FW, QUESTION, at_real_console
 from scripts.nodes import PASSWORD
 
 from lab.cluster import Lab
@@ -97,17 +97,7 @@ def test_one_visit_to_each_node_forms_a_cluster_and_one_command_changes_its_user
 
 
 @pytest.mark.real
-def test_a_login_on_a_second_console_confirms_the_firewall(lab: MakeLab) -> None:
+def test_a_real_console_confirms_the_firewall_on_the_same_terminal(lab: MakeLab) -> None:
     node = lab(description("pve-9", 1, tables=f'[firewall]\nmanagement = ["10.0.0.1"]\n{ANNA}'))["pve1"]
-    # The login prompt is older than the trial, as it is on a console that was used before.
-    with open_console(node, "script -q -c 'exec agetty --noclear - vt100' /dev/null") as second:
-        second.answer("login: ", "")
-        with open_console(node, "sh pve1.sh apply --ask") as first:
-            answer_prompts(first, until=r"active for 60 seconds|\[status")
-            assert "second console" in " ".join(first.lines).partition("Type yes")[0]
-            second.answer("", "root\n")
-            second.answer("Password: ", f"{PASSWORD}\n")
-            second.answer("# ", 'sh pve1.sh confirm; echo "[status $?]"\n')
-            second.answer(r"\[status \d+\]", "exit\n")
-            answer_prompts(first)
-    assert "[status 0]" in first.lines and "enable: 1" in node.read(CLUSTER_FW)
+    assert QUESTION in visit(node, f"({at_real_console('sh pve1.sh apply --ask')})")
+    assert "enable: 1" in node.read(CLUSTER_FW)

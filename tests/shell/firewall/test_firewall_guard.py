@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
+import math
 import re
 import subprocess
 from pathlib import Path
 
 import pytest
+from helpers.workstation import ROOT
 
 from pvegen.shell import lint, programs, quote
 from pvegen.shell.snippets import read_builtin_file
@@ -45,6 +47,12 @@ ip6tables() { :; }
         pytest.param("5) :", ["revert 180"], "old", id="never written"),
         pytest.param("5) touch $folder/written", ["revert 115"], "old", id="never ready"),
         pytest.param("5) touch $folder/written ;; 10) touch $folder/ready", ["revert 75"], "old", id="unconfirmed"),
+        pytest.param(
+            "5) touch $folder/written ;; 10) touch $folder/ready ;; [1-9]5|1?5) echo $clock >$folder/asking",
+            ["revert 260"],
+            "old",
+            id="the script asks, and is then killed",
+        ),
         pytest.param("5) mv $folder/pending $folder/kept", [], "new", id="confirmed"),
         pytest.param(
             "5) mv etc/pve/firewall away ;; 185) mv away etc/pve/firewall",
@@ -91,6 +99,15 @@ def test_new_rules_are_accepted_if_they_settle_no_worse_than_the_old(
     guard = tmp_path / "guard.sh"
     guard.write_text(SETUP.replace("EVENTS", events) + probe + re.sub(r"/(etc|proc)/", r"\1/", PROGRAM))
     assert subprocess.check_output(["sh", guard], cwd=tmp_path, text=True).split() == reports.split()
+
+
+def test_all_advice_after_a_lockout_has_the_longest_wait_of_the_guard() -> None:
+    limits = re.findall(r"^seconds_to_(?:load|confirm)=(\d+)", PROGRAM, re.MULTILINE)
+    minutes = ("one", "two", "three", "four", "five")[math.ceil(sum(map(int, limits)) / 60) - 1]
+    texts = [path.read_text("utf-8") for path in (ROOT / "snippets/firewall").glob("*.toml")]
+    texts += [(ROOT / "docs/firewall.md").read_text("utf-8")]
+    texts += re.findall(r".*firewall.*", (ROOT / "docs/troubleshooting.md").read_text("utf-8"))
+    assert set(re.findall(r"wait (\w+) minutes", " ".join(texts))) == {minutes}
 
 
 def test_a_script_prints_the_program_unchanged() -> None:

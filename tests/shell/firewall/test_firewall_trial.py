@@ -124,6 +124,47 @@ def test_a_failed_trial_leaves_the_previous_files(shell: ShellRunner, file: str,
     assert_stopped(shell, apply(shell, RISKY, 1, **{file: reaction}), f"firewall.{message}")
 
 
+AT_CONSOLE = """
+first_output='' PVEGEN_TERMINAL=/dev/tty1
+can_confirm_firewall() { true; }
+list_peers() { echo pve2; }
+list_transfer_networks() { :; }
+has_new_rules() { grep -q -e '-dport 22' /etc/pve/firewall/cluster.fw; }
+run_node_login() { echo pvegen-login; }
+ask_to_keep_firewall() { echo asked; }
+"""
+LOSES_LOGIN = "run_node_login() { if [ $1 = pve2,from,main ] && has_new_rules; then :; else echo pvegen-login; fi; }"
+
+
+@pytest.mark.parametrize("setup", ["", "run_node_login() { if [ $1 = pve2,to,main ]; then echo pvegen-login; fi; }"])
+def test_a_yes_at_the_console_keeps_the_change_if_no_login_is_lost(shell: ShellRunner, setup: str) -> None:
+    result = apply(shell, f"{AT_CONSOLE}{setup}\n{RISKY}", ready=":")
+    assert result.status == 0 and "asked" in result.stdout, result.output
+    assert "-dport 22" in str(shell.read(CLUSTER_FW)) and not shell.get_path(TRIAL).exists()
+
+
+@pytest.mark.parametrize(
+    ("setup", "is_asked", "message"),
+    [
+        (LOSES_LOGIN, False, "login_lost"),
+        ("has_member_quorum() { false; }", False, "member_lost"),
+        ('cat() { [ "${1:-}" != /proc/uptime ] && command cat "$@"; }', False, "no_quorum"),
+        ("ask_to_keep_firewall() { echo asked; has_member_quorum() { false; }; }", True, "member_lost"),
+    ],
+)
+def test_a_lost_login_or_quorum_reverts_at_the_console(
+    shell: ShellRunner, setup: str, message: str, *, is_asked: bool
+) -> None:
+    result = apply(shell, f"{AT_CONSOLE}{setup}\n{RISKY}", ready=":")
+    assert_stopped(shell, result, f"firewall.{message}")
+    assert ("asked" in result.stdout) == is_asked
+
+
+def test_an_interrupted_question_has_the_change_reverted(shell: ShellRunner) -> None:
+    result = apply(shell, f"{AT_CONSOLE}ask_to_keep_firewall() {{ interrupted 130; }}\n{RISKY}", ready=":")
+    assert result.status == 130 and shell.read(f"{TRIAL}/reverting") is not None
+
+
 def test_a_harmless_change_is_reverted_if_its_trial_cannot_be_ended(shell: ShellRunner) -> None:
     shell.fail("mv", "*/kept")
     assert_stopped(shell, apply(shell, HARMLESS), "firewall.not_loaded")
