@@ -61,6 +61,8 @@ results=/run/pvegen/all-nodes
 
 {% include 'all_nodes/plans.sh' %}
 
+{% include 'all_nodes/summary.sh' %}
+
 {% include 'all_nodes/consoles.sh' %}
 
 {% include 'all_nodes/trials.sh' %}

@@ -423,11 +423,11 @@ format_time() {
 #   $reached_nodes   the selected nodes that have got their script, and still accept a login
 #   $other_nodes     NODE=ADDRESS for each member
 
-is_fresh_site=''
+is_fresh_site='' creates_cluster=''
 
 # find_members: compares the description with the running cluster. A run covers $selected_nodes.
 find_members() {
-    if [ -n "$is_cluster" ] && can_create_cluster; then is_fresh_site=yes; fi
+    if [ -n "$is_cluster" ] && can_create_cluster; then is_fresh_site=yes creates_cluster=yes; fi
     if ! member_records=$(read_members) && needs_pve_cluster; then
         refuse "pve-cluster is not running on $here." "$(advise_own_script)"
     fi
@@ -1655,6 +1655,152 @@ need_all_plans() {
     conclude 1 "Planning has failed on: $(join_words "$unplanned_nodes"). $(describe_progress)"
 }
 
+# --- The summary of the plans. It shares one screen with the question, because a console cannot scroll back
+
+# shellcheck disable=SC2016 # awk text
+awk_summary='
+# --- all_nodes/summary.awk
+# Summarizes plan files: it names each change, without its diff. It precedes console/plans.awk, which reads the plans
+# and merges the equal items of several nodes. Part is "long", "short" (without notes, and only the steps of routine
+# changes) or "shortest" (also only the steps of access changes). No form shortens the other sections.
+#
+# The step of an item is here the text between its nodes and its own text. Items with the same step and nodes share a
+# row. An item without a step has its own row. MarkedItem[number, FIELD] has the fields section and text.
+
+/^(change|code) / && Step != "" { summarize_change() }
+/^step / && Step == "" { StepTitle[$2] = drop_words($0, 2) }
+Step != "" && /^mark (removes|interrupts|needs-reboot)/ { read_marked_subject($2, drop_words($0, 2)) }
+Step != "" && /^down / { note_marked_item("interruption", translate("down") " " drop_words($0, 1)) }
+Step != "" && /^(with|grants) / { Effects = Effects "; " translate($1) " " drop_words($0, 1) }
+Step != "" && /^disk / { Disks[++DiskCount] = get_name(drop_words($0, 1)) }
+
+END {
+    finish_plan()
+    print_summary("routine" (Part == "long" ? " note manual" : "") " reboot interruption access warning removal")
+    if (Exceptions != "") print KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
+    print_summary("irreversible")
+}
+
+# Returns NAME of the text "NAME[: REST]".
+function get_name(text) {
+    return substr(text, 1, index(text ": ", ": ") - 1)
+}
+
+function get_change_name() {
+    return Title == "" ? Object : get_name(Title)
+}
+
+function get_step_title() {
+    return (Step in StepTitle) ? StepTitle[Step] : Step
+}
+
+function read_marked_subject(mark, subject) {
+    if (subject == "") subject = get_change_name()
+    if ("stops-guest" in HasMark) subject = subject " (" translate("stops-guest") ")"
+    if (mark == "interrupts") note_marked_item("interruption", subject)
+    else if (mark == "needs-reboot") note_marked_item("reboot", subject)
+    else if (Kind != "removal") note_marked_item("removal", subject)
+}
+
+function note_marked_item(section, text) {
+    MarkedItem[++MarkedCount, "section"] = section
+    MarkedItem[MarkedCount, "text"] = text
+}
+
+# Takes the place of finish_change.
+function summarize_change(    section, i) {
+    section = choose_section()
+    if (Kind == "removal") summarize_removal()
+    else if (section == "irreversible") summarize_irreversible_change()
+    else if (Effects != "" || "grants-access" in HasMark) add_once("access", "", get_change_name() Marks Effects)
+    else if (section == "access") add_once(section, ": ", Part == "shortest" ? get_step_title() : get_change_name())
+    else if (section == "routine" && Part == "long") add_once(section, ": " get_step_title() ": ", get_change_name())
+    else if (section == "routine") add_once(section, ": ", get_step_title())
+    for (i = 1; i <= MarkedCount; i++) add_once(MarkedItem[i, "section"], ": ", MarkedItem[i, "text"])
+    Step = Effects = ""
+    MarkedCount = DiskCount = 0
+}
+
+# The heading of the plan has the effect of a removal, and finish_plan adds the most harmful ones first.
+function summarize_removal(    rank) {
+    if (Object in RemovalRank) {
+        rank = RemovalRank[Object]
+        delete RemovalRank[Object]
+        RankedStep[rank] = ""
+        RankedText[rank] = RemovalTitle[rank] Effects
+    } else if (Effects != "") add_once("removal", "", Object Effects)
+    else add_once("removal", ": ", Object)
+}
+
+function summarize_irreversible_change(    lead, i) {
+    lead = ": " get_step_title() ": " translate("disk") " "
+    for (i = 1; i <= DiskCount; i++) add_once("irreversible", lead, Disks[i])
+    if (DiskCount > 0) return
+    # The command of a join differs on each node.
+    if (Kind == "cluster") add_once("irreversible", "", get_step_title())
+    else add_once("irreversible", "", (Title == "" ? Object : Title) Effects)
+}
+
+function add_once(section, step, text) {
+    if (!IsSummarized[PlanCount, section, step, text]++) add_item(section, step, text)
+}
+
+function print_summary(names,    sections, count, i) {
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++) if (sections[i] in SectionSize) print_summary_section(sections[i])
+}
+
+function print_summary_section(section,    i, start, row_of, rows, count) {
+    for (i = 1; i <= ItemCount; i++) {
+        if (Item[i, "section"] != section) continue
+        start = "  " shorten_nodes(Item[i, "nodes"]) Item[i, "step"]
+        if (Item[i, "step"] == "") rows[++count] = start ": " Item[i, "text"]
+        else if (start in row_of) rows[row_of[start]] = rows[row_of[start]] "; " Item[i, "text"]
+        else {
+            row_of[start] = ++count
+            rows[count] = start Item[i, "text"]
+        }
+    }
+    print translate(section) ":"
+    for (i = 1; i <= count; i++) print rows[i]
+}
+
+# Returns the list of nodes. A long one that has most nodes becomes their number, and the names of the others.
+function shorten_nodes(nodes,    names, count, total, i, others) {
+    count = split(nodes, names, ", ")
+    total = split(substr(AllNodes, 3), names, ", ")
+    if (count < 5 || 2 * count <= total) return nodes
+    for (i = 1; i <= total; i++) if (!index(", " nodes ", ", ", " names[i] ", ")) others = others ", " names[i]
+    return count " nodes" (others == "" ? "" : " (not " substr(others, 3) ")")
+}
+'
+
+# confirm_summary NOTICE PLAN...: shows the summary and the notice, and the complete plans on request. Returns whether
+# the administrator approves them.
+confirm_summary() {
+    summary_notice=$1
+    shift
+    summary_question=$(format_plan_question "$@")
+    summary_rows=$(fit_summary "$summary_notice" "$summary_question" "$@") || return 1
+    # It pauses only if even the shortest form is too long, so that no irreversible change leaves the screen unread.
+    page_rows '' "$summary_rows" || return 1
+    if ask_yes "$summary_question" details; then return 0; fi
+    [ "$typed_answer" = details ] && confirm_plans "$summary_notice" "$@"
+}
+
+# fit_summary NOTICE QUESTION PLAN...: prints the longest form of the summary that fits on the screen with both texts,
+# or else the shortest. The notice follows it.
+fit_summary() {
+    closing_rows=$(print_wrapped ${1:+"$1"} 'To see every command, file and note first, type details.')
+    free_rows=$(($(get_screen_size rows) - $(print_wrapped "$closing_rows" "$2" | wc -l)))
+    shift 2
+    for summary_form in long short shortest; do
+        fitted_rows=$(format_plans_with "$awk_summary" "$summary_form" "$@") || return 1
+        if [ "$(printf '%s\n' "$fitted_rows" | wc -l)" -le "$free_rows" ]; then break; fi
+    done
+    printf '%s\n' "$fitted_rows" "$closing_rows"
+}
+
 # --- Changes that need a node's own console
 # The run drives (applies) the nodes in order, up to the first such change. The remaining nodes wait.
 
@@ -1928,7 +2074,7 @@ approve_plans() {
     if [ -z "$yes" ] && [ -z "$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
         # The first lines of the run have left the screen by the time of the question.
         plan_notices=$(printf '%s\n' "${date_notice:-}" "$plan_notices")
-        with_results plan "$driven_nodes" confirm_plans "$plan_notices" ||
+        with_results plan "$driven_nodes" confirm_summary "$plan_notices" ||
             finish 4 "Not confirmed. $(describe_progress)"
         recheck_plans "$driven_nodes"
     else
@@ -2058,12 +2204,12 @@ expose_node() {
 }
 
 # pause_for_login NODE REPAIR [COMMAND]: lets the administrator test the first node that a round of plans, or a secret,
-# has exposed, while the others lack that change.
+# has exposed, while the others lack that change. A new cluster has no earlier access to protect.
 pause_for_login() {
     changed_node=$1 repair_advice=$2 repair_command=${3:-}
     last_driven_node=${driven_nodes##* }
     if [ -n "$has_paused" ] || [ "$changed_node" = "$last_driven_node" ]; then return 0; fi
-    if [ -n "$yes" ] || ! has_terminal; then return 0; fi
+    if [ -n "$yes" ] || [ -n "$creates_cluster" ] || ! has_terminal; then return 0; fi
     has_paused=yes
     print_wrapped "Access to $changed_node from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
@@ -3624,7 +3770,7 @@ Step != "" { read_detail(); next }
 END {
     finish_plan()
     if (Part == "routine") print_sections("routine note manual secret")
-    else {
+    else if (Part == "decisions") {
         print_sections("reboot interruption access irreversible removal warning")
         if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
         print_counts("reboot interruption access irreversible removal")
@@ -3859,8 +4005,13 @@ print_wrapped() {
 
 # format_plans routine|decisions PLAN...: prints that part of the plan files, wrapped. Fails if they cannot be read.
 format_plans() {
-    formatted_part=$1
-    shift
+    format_plans_with '' "$@"
+}
+
+# format_plans_with RULES PART PLAN...: does the same, with further awk rules before those for the plans.
+format_plans_with() {
+    formatting_rules=$1 formatted_part=$2
+    shift 2
     formatted_plans=$(
         text_routine='Changes' \
             text_note='Notes' \
@@ -3888,7 +4039,7 @@ format_plans() {
             text_member='also on' \
             text_state='afterwards:' \
             text_with='also removes' \
-            awk -v Part="$formatted_part" "$awk_console_plans" "$@" </dev/null
+            awk -v Part="$formatted_part" "$formatting_rules$awk_console_plans" "$@" </dev/null
     ) || return 1
     if [ -n "$formatted_plans" ]; then print_wrapped "$formatted_plans"; fi
 }
@@ -3905,12 +4056,17 @@ confirm_plans() {
     routine_rows=$(format_plans routine "$@") || return 1
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
+    page_rows "$routine_rows" "$decision_rows" && ask_yes "$(format_plan_question "$@")"
+}
+
+# format_plan_question PLAN...: prints the question, after the number of irreversible removals.
+format_plan_question() {
     plan_question='Apply these changes? Type yes:'
     removal_count=$(count_irreversible_removals "$@")
     if [ "$removal_count" != 0 ]; then
         plan_question="Removals that cannot be undone: $removal_count."" $plan_question"
     fi
-    page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
+    printf '%s\n' "$plan_question"
 }
 
 # page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
@@ -3952,13 +4108,13 @@ read_typed_answer() {
     return 1
 }
 
-# ask_yes QUESTION: returns whether the answer is "yes". An unclear one, such as "y" or an extra Enter, asks again.
+# ask_yes QUESTION [WORD]: returns whether the answer is "yes". Any but that, "no" and WORD asks again, also "y".
 ask_yes() {
     while read_typed_answer "$1"; do
         case $typed_answer in
             '') ;;
             [Yy][Ee][Ss]) return 0 ;;
-            [Nn] | [Nn][Oo] | [Qq]) return 1 ;;
+            [Nn] | [Nn][Oo] | [Qq] | "${2:-}") return 1 ;;
             *) print_wrapped 'Type the whole word, or no to cancel.' ;;
         esac
     done

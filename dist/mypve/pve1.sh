@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1bd7cd1e4d0020c1e75f09ddff32c921d1500adb001788ad542dc4926850c0c4'
+digest='b978b45bd8e8d2b7048759606e40a32bc3b893b416dd87bb1c662cec85bcbd36'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -7863,7 +7863,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 7d24b0363e031ca57440a602f0c13eb74be108380bef236c80eb60e93e2c9555
+# RUNTIME 0.16.0 etcnet a38b2d8223ac4d802c8e52491e0ab926c232de1f1b5d334791242a86817505ef
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -15118,7 +15118,7 @@ Step != "" { read_detail(); next }
 END {
     finish_plan()
     if (Part == "routine") print_sections("routine note manual secret")
-    else {
+    else if (Part == "decisions") {
         print_sections("reboot interruption access irreversible removal warning")
         if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
         print_counts("reboot interruption access irreversible removal")
@@ -15353,8 +15353,13 @@ print_wrapped() {
 
 # format_plans routine|decisions PLAN...: prints that part of the plan files, wrapped. Fails if they cannot be read.
 format_plans() {
-    formatted_part=$1
-    shift
+    format_plans_with '' "$@"
+}
+
+# format_plans_with RULES PART PLAN...: does the same, with further awk rules before those for the plans.
+format_plans_with() {
+    formatting_rules=$1 formatted_part=$2
+    shift 2
     formatted_plans=$(
         text_routine='Changes' \
             text_note='Notes' \
@@ -15382,7 +15387,7 @@ format_plans() {
             text_member='also on' \
             text_state='afterwards:' \
             text_with='also removes' \
-            awk -v Part="$formatted_part" "$awk_console_plans" "$@" </dev/null
+            awk -v Part="$formatted_part" "$formatting_rules$awk_console_plans" "$@" </dev/null
     ) || return 1
     if [ -n "$formatted_plans" ]; then print_wrapped "$formatted_plans"; fi
 }
@@ -15399,12 +15404,17 @@ confirm_plans() {
     routine_rows=$(format_plans routine "$@") || return 1
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
+    page_rows "$routine_rows" "$decision_rows" && ask_yes "$(format_plan_question "$@")"
+}
+
+# format_plan_question PLAN...: prints the question, after the number of irreversible removals.
+format_plan_question() {
     plan_question='Apply these changes? Type yes:'
     removal_count=$(count_irreversible_removals "$@")
     if [ "$removal_count" != 0 ]; then
         plan_question="Removals that cannot be undone: $removal_count."" $plan_question"
     fi
-    page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
+    printf '%s\n' "$plan_question"
 }
 
 # page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
@@ -15446,13 +15456,13 @@ read_typed_answer() {
     return 1
 }
 
-# ask_yes QUESTION: returns whether the answer is "yes". An unclear one, such as "y" or an extra Enter, asks again.
+# ask_yes QUESTION [WORD]: returns whether the answer is "yes". Any but that, "no" and WORD asks again, also "y".
 ask_yes() {
     while read_typed_answer "$1"; do
         case $typed_answer in
             '') ;;
             [Yy][Ee][Ss]) return 0 ;;
-            [Nn] | [Nn][Oo] | [Qq]) return 1 ;;
+            [Nn] | [Nn][Oo] | [Qq] | "${2:-}") return 1 ;;
             *) print_wrapped 'Type the whole word, or no to cancel.' ;;
         esac
     done

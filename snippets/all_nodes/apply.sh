@@ -98,7 +98,7 @@ approve_plans() {
     if [ -z "$yes" ] && [ -z "$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
         # The first lines of the run have left the screen by the time of the question.
         plan_notices=$(printf '%s\n' "${date_notice:-}" "$plan_notices")
-        with_results plan "$driven_nodes" confirm_plans "$plan_notices" ||
+        with_results plan "$driven_nodes" confirm_summary "$plan_notices" ||
             finish 4 "Not confirmed. $(describe_progress)"
         recheck_plans "$driven_nodes"
     else
@@ -228,12 +228,12 @@ expose_node() {
 }
 
 # pause_for_login NODE REPAIR [COMMAND]: lets the administrator test the first node that a round of plans, or a secret,
-# has exposed, while the others lack that change.
+# has exposed, while the others lack that change. A new cluster has no earlier access to protect.
 pause_for_login() {
     changed_node=$1 repair_advice=$2 repair_command=${3:-}
     last_driven_node=${driven_nodes##* }
     if [ -n "$has_paused" ] || [ "$changed_node" = "$last_driven_node" ]; then return 0; fi
-    if [ -n "$yes" ] || ! has_terminal; then return 0; fi
+    if [ -n "$yes" ] || [ -n "$creates_cluster" ] || ! has_terminal; then return 0; fi
     has_paused=yes
     print_wrapped "Access to $changed_node from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||

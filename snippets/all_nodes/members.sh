@@ -7,11 +7,11 @@
 {!# read_members prints "cluster NAME ..." and a line "node NAME ..." for each member, with its address in field 5.
     "keep_words A B" is the intersection of two lists, and "drop_words A B" their difference. #!}
 
-is_fresh_site=''
+is_fresh_site='' creates_cluster=''
 
 # find_members: compares the description with the running cluster. A run covers $selected_nodes.
 find_members() {
-    if [ -n "$is_cluster" ] && can_create_cluster; then is_fresh_site=yes; fi
+    if [ -n "$is_cluster" ] && can_create_cluster; then is_fresh_site=yes creates_cluster=yes; fi
     if ! member_records=$(read_members) && needs_pve_cluster; then
         refuse "pve-cluster is not running on $here." "$(advise_own_script)"
     fi

@@ -19,7 +19,7 @@ Step != "" { read_detail(); next }
 END {
     finish_plan()
     if (Part == "routine") print_sections("routine note manual secret")
-    else {
+    else if (Part == "decisions") {
         print_sections("reboot interruption access irreversible removal warning")
         if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
         print_counts("reboot interruption access irreversible removal")

@@ -34,8 +34,13 @@ print_wrapped() {
 
 # format_plans routine|decisions PLAN...: prints that part of the plan files, wrapped. Fails if they cannot be read.
 format_plans() {
-    formatted_part=$1
-    shift
+    format_plans_with '' "$@"
+}
+
+# format_plans_with RULES PART PLAN...: does the same, with further awk rules before those for the plans.
+format_plans_with() {
+    formatting_rules=$1 formatted_part=$2
+    shift 2
     formatted_plans=$(
         text_routine={{ m("console.routine") }} \
             text_note={{ m("console.notes") }} \
@@ -63,7 +68,7 @@ format_plans() {
             text_member={{ m("console.member") }} \
             text_state={{ m("console.state") }} \
             text_with={{ m("console.with") }} \
-            awk -v Part="$formatted_part" "$awk_console_plans" "$@" </dev/null
+            awk -v Part="$formatted_part" "$formatting_rules$awk_console_plans" "$@" </dev/null
     ) || return 1
     if [ -n "$formatted_plans" ]; then print_wrapped "$formatted_plans"; fi
 }
@@ -80,12 +85,17 @@ confirm_plans() {
     routine_rows=$(format_plans routine "$@") || return 1
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
+    page_rows "$routine_rows" "$decision_rows" && ask_yes "$(format_plan_question "$@")"
+}
+
+# format_plan_question PLAN...: prints the question, after the number of irreversible removals.
+format_plan_question() {
     plan_question={{ m("console.question") }}
     removal_count=$(count_irreversible_removals "$@")
     if [ "$removal_count" != 0 ]; then
         plan_question={{ m("console.final_removals", count=v("$removal_count")) }}" $plan_question"
     fi
-    page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
+    printf '%s\n' "$plan_question"
 }
 
 # page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
@@ -127,13 +137,13 @@ read_typed_answer() {
     return 1
 }
 
-# ask_yes QUESTION: returns whether the answer is "yes". An unclear one, such as "y" or an extra Enter, asks again.
+# ask_yes QUESTION [WORD]: returns whether the answer is "yes". Any but that, "no" and WORD asks again, also "y".
 ask_yes() {
     while read_typed_answer "$1"; do
         case $typed_answer in
             '') ;;
             [Yy][Ee][Ss]) return 0 ;;
-            [Nn] | [Nn][Oo] | [Qq]) return 1 ;;
+            [Nn] | [Nn][Oo] | [Qq] | "${2:-}") return 1 ;;
             *) print_wrapped {{ m("console.unclear_answer") }} ;;
         esac
     done

@@ -27,7 +27,7 @@ Step != "" { read_detail(); next }
 END {
     finish_plan()
     if (Part == "routine") print_sections("routine note manual secret")
-    else {
+    else if (Part == "decisions") {
         print_sections("reboot interruption access irreversible removal warning")
         if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
         print_counts("reboot interruption access irreversible removal")
@@ -262,8 +262,13 @@ print_wrapped() {
 
 # format_plans routine|decisions PLAN...: prints that part of the plan files, wrapped. Fails if they cannot be read.
 format_plans() {
-    formatted_part=$1
-    shift
+    format_plans_with '' "$@"
+}
+
+# format_plans_with RULES PART PLAN...: does the same, with further awk rules before those for the plans.
+format_plans_with() {
+    formatting_rules=$1 formatted_part=$2
+    shift 2
     formatted_plans=$(
         text_routine='Changes' \
             text_note='Notes' \
@@ -291,7 +296,7 @@ format_plans() {
             text_member='also on' \
             text_state='afterwards:' \
             text_with='also removes' \
-            awk -v Part="$formatted_part" "$awk_console_plans" "$@" </dev/null
+            awk -v Part="$formatted_part" "$formatting_rules$awk_console_plans" "$@" </dev/null
     ) || return 1
     if [ -n "$formatted_plans" ]; then print_wrapped "$formatted_plans"; fi
 }
@@ -308,12 +313,17 @@ confirm_plans() {
     routine_rows=$(format_plans routine "$@") || return 1
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
+    page_rows "$routine_rows" "$decision_rows" && ask_yes "$(format_plan_question "$@")"
+}
+
+# format_plan_question PLAN...: prints the question, after the number of irreversible removals.
+format_plan_question() {
     plan_question='Apply these changes? Type yes:'
     removal_count=$(count_irreversible_removals "$@")
     if [ "$removal_count" != 0 ]; then
         plan_question="Removals that cannot be undone: $removal_count."" $plan_question"
     fi
-    page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
+    printf '%s\n' "$plan_question"
 }
 
 # page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
@@ -355,13 +365,13 @@ read_typed_answer() {
     return 1
 }
 
-# ask_yes QUESTION: returns whether the answer is "yes". An unclear one, such as "y" or an extra Enter, asks again.
+# ask_yes QUESTION [WORD]: returns whether the answer is "yes". Any but that, "no" and WORD asks again, also "y".
 ask_yes() {
     while read_typed_answer "$1"; do
         case $typed_answer in
             '') ;;
             [Yy][Ee][Ss]) return 0 ;;
-            [Nn] | [Nn][Oo] | [Qq]) return 1 ;;
+            [Nn] | [Nn][Oo] | [Qq] | "${2:-}") return 1 ;;
             *) print_wrapped 'Type the whole word, or no to cancel.' ;;
         esac
     done

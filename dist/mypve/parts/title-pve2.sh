@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0f025b27b0dd007668d923e731f6c673eb6fa6f09eb585ccc1b7edc904eab22f'
+digest='095aa16e166a6f76fe05841a5e90d77631ad0cc2491cbe113b51c8e48a77745e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

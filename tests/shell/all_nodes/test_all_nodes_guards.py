@@ -8,7 +8,7 @@ import pytest
 from helpers.all_nodes_support import run_all_nodes
 
 PASSING = (
-    *("plan_nodes", "list_unplanned_nodes", "need_all_plans", "list_plan_notices", "confirm_plans", "recheck_plans"),
+    *("plan_nodes", "list_unplanned_nodes", "need_all_plans", "list_plan_notices", "confirm_summary", "recheck_plans"),
     *("print_plans", "store_approved_plans", "install_script", "has_finished", "log_in", "print_wrapped"),
     *("print_findings", "verify_nodes", "encode_secret", "has_planned_changes", "has_planned_removals"),
     "has_current_copy",
@@ -33,7 +33,7 @@ CASES = {
     "no fault": ("", ["pve1 --plan", "pve2 --plan"]),
     "missing plan": ("need_all_plans() { finish 1; }", ["status 1"]),
     "change for the console": ("find_console_node() { driven_nodes=pve1; }", ["pve1 --plan"]),
-    "declined": ("confirm_plans() { false; }", ["status 4"]),
+    "declined": ("confirm_summary() { false; }", ["status 4"]),
     "outdated plan": ("recheck_plans() { finish 1; }", ["status 1"]),
     "outdated reviewed plan": ("reviewed_report=file; recheck_plans() { finish 1; }", ["status 1"]),
     "removals not allowed": ("yes=yes", ["pve1", "pve2"]),
@@ -61,7 +61,7 @@ def test_an_apply_ends_at_the_first_guard_that_fails(tmp_path: Path, name: str) 
 
 
 def test_the_bundle_date_is_recorded_only_after_the_approval(tmp_path: Path) -> None:
-    declined = "record_bundle_date() { echo recorded; }; confirm_plans() { false; }"
+    declined = "record_bundle_date() { echo recorded; }; confirm_summary() { false; }"
     assert drive(tmp_path, f"{declined}; apply_and_verify") == ["status 4"]
 
 
@@ -87,7 +87,7 @@ def test_a_single_node_without_pmxcfs_is_applied_but_keeps_its_update_script(tmp
 
 
 def test_further_changes_need_their_own_approval(tmp_path: Path) -> None:
-    assert drive(tmp_path, "confirm_plans() { false; }; apply_further_changes") == ["status 4"]
+    assert drive(tmp_path, "confirm_summary() { false; }; apply_further_changes") == ["status 4"]
 
 
 def test_a_secret_that_locks_out_reaches_no_other_node(tmp_path: Path) -> None:

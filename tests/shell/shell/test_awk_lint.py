@@ -34,6 +34,7 @@ REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "effects", 
 PROGRAMS = {
     "all-nodes-disagreements": ("all_nodes/disagreements",),
     "all-nodes-findings": ("all_nodes/findings",),
+    "all-nodes-summary": ("all_nodes/summary", "console/plans"),
     "kernel-cmdline": ("kernel/cmdline",),
     "console-plans": ("console/plans",),
     "plan-marks": ("engine/plans/marks",),

@@ -1,0 +1,113 @@
+# Summarizes plan files: it names each change, without its diff. It precedes console/plans.awk, which reads the plans
+# and merges the equal items of several nodes. Part is "long", "short" (without notes, and only the steps of routine
+# changes) or "shortest" (also only the steps of access changes). No form shortens the other sections.
+#
+# The step of an item is here the text between its nodes and its own text. Items with the same step and nodes share a
+# row. An item without a step has its own row. MarkedItem[number, FIELD] has the fields section and text.
+
+/^(change|code) / && Step != "" { summarize_change() }
+/^step / && Step == "" { StepTitle[$2] = drop_words($0, 2) }
+Step != "" && /^mark (removes|interrupts|needs-reboot)/ { read_marked_subject($2, drop_words($0, 2)) }
+Step != "" && /^down / { note_marked_item("interruption", translate("down") " " drop_words($0, 1)) }
+Step != "" && /^(with|grants) / { Effects = Effects "; " translate($1) " " drop_words($0, 1) }
+Step != "" && /^disk / { Disks[++DiskCount] = get_name(drop_words($0, 1)) }
+
+END {
+    finish_plan()
+    print_summary("routine" (Part == "long" ? " note manual" : "") " reboot interruption access warning removal")
+    if (Exceptions != "") print KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
+    print_summary("irreversible")
+}
+
+# Returns NAME of the text "NAME[: REST]".
+function get_name(text) {
+    return substr(text, 1, index(text ": ", ": ") - 1)
+}
+
+function get_change_name() {
+    return Title == "" ? Object : get_name(Title)
+}
+
+function get_step_title() {
+    return (Step in StepTitle) ? StepTitle[Step] : Step
+}
+
+function read_marked_subject(mark, subject) {
+    if (subject == "") subject = get_change_name()
+    if ("stops-guest" in HasMark) subject = subject " (" translate("stops-guest") ")"
+    if (mark == "interrupts") note_marked_item("interruption", subject)
+    else if (mark == "needs-reboot") note_marked_item("reboot", subject)
+    else if (Kind != "removal") note_marked_item("removal", subject)
+}
+
+function note_marked_item(section, text) {
+    MarkedItem[++MarkedCount, "section"] = section
+    MarkedItem[MarkedCount, "text"] = text
+}
+
+# Takes the place of finish_change.
+function summarize_change(    section, i) {
+    section = choose_section()
+    if (Kind == "removal") summarize_removal()
+    else if (section == "irreversible") summarize_irreversible_change()
+    else if (Effects != "" || "grants-access" in HasMark) add_once("access", "", get_change_name() Marks Effects)
+    else if (section == "access") add_once(section, ": ", Part == "shortest" ? get_step_title() : get_change_name())
+    else if (section == "routine" && Part == "long") add_once(section, ": " get_step_title() ": ", get_change_name())
+    else if (section == "routine") add_once(section, ": ", get_step_title())
+    for (i = 1; i <= MarkedCount; i++) add_once(MarkedItem[i, "section"], ": ", MarkedItem[i, "text"])
+    Step = Effects = ""
+    MarkedCount = DiskCount = 0
+}
+
+# The heading of the plan has the effect of a removal, and finish_plan adds the most harmful ones first.
+function summarize_removal(    rank) {
+    if (Object in RemovalRank) {
+        rank = RemovalRank[Object]
+        delete RemovalRank[Object]
+        RankedStep[rank] = ""
+        RankedText[rank] = RemovalTitle[rank] Effects
+    } else if (Effects != "") add_once("removal", "", Object Effects)
+    else add_once("removal", ": ", Object)
+}
+
+function summarize_irreversible_change(    lead, i) {
+    lead = ": " get_step_title() ": " translate("disk") " "
+    for (i = 1; i <= DiskCount; i++) add_once("irreversible", lead, Disks[i])
+    if (DiskCount > 0) return
+    # The command of a join differs on each node.
+    if (Kind == "cluster") add_once("irreversible", "", get_step_title())
+    else add_once("irreversible", "", (Title == "" ? Object : Title) Effects)
+}
+
+function add_once(section, step, text) {
+    if (!IsSummarized[PlanCount, section, step, text]++) add_item(section, step, text)
+}
+
+function print_summary(names,    sections, count, i) {
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++) if (sections[i] in SectionSize) print_summary_section(sections[i])
+}
+
+function print_summary_section(section,    i, start, row_of, rows, count) {
+    for (i = 1; i <= ItemCount; i++) {
+        if (Item[i, "section"] != section) continue
+        start = "  " shorten_nodes(Item[i, "nodes"]) Item[i, "step"]
+        if (Item[i, "step"] == "") rows[++count] = start ": " Item[i, "text"]
+        else if (start in row_of) rows[row_of[start]] = rows[row_of[start]] "; " Item[i, "text"]
+        else {
+            row_of[start] = ++count
+            rows[count] = start Item[i, "text"]
+        }
+    }
+    print translate(section) ":"
+    for (i = 1; i <= count; i++) print rows[i]
+}
+
+# Returns the list of nodes. A long one that has most nodes becomes their number, and the names of the others.
+function shorten_nodes(nodes,    names, count, total, i, others) {
+    count = split(nodes, names, ", ")
+    total = split(substr(AllNodes, 3), names, ", ")
+    if (count < 5 || 2 * count <= total) return nodes
+    for (i = 1; i <= total; i++) if (!index(", " nodes ", ", ", " names[i] ", ")) others = others ", " names[i]
+    return count " nodes" (others == "" ? "" : " (not " substr(others, 3) ")")
+}
