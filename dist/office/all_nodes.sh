@@ -2226,6 +2226,7 @@ describe_progress() {
 # sets $secret_form: line ($secret_value), file ($secret_path), certificate (also $secret_key_path) or token (no input).
 
 offered_secrets='' # a run asks for each secret only once
+has_explained_prompts=''
 
 # offer_secrets NODES [FILTER]: asks for the secrets that these nodes lack, and for whose names the command FILTER
 # succeeds. Returns whether any was set.
@@ -2234,7 +2235,6 @@ offer_secrets() {
     has_new_secret=''
     for missing_secret in $(with_results receipt "$1" list_missing_secrets); do
         if is_word "$missing_secret" "$offered_secrets" || ! "${2:-true}" "$missing_secret"; then continue; fi
-        if [ -z "$offered_secrets" ]; then print_wrapped '' 'Some secrets are missing. At a prompt, Enter skips the secret.'; fi
         offered_secrets="$offered_secrets $missing_secret"
         lacking_nodes=$(list_nodes_with_line "$1" -x -F -e "secret $missing_secret")
         case $(get_secret_scope "$missing_secret") in
@@ -2246,10 +2246,15 @@ offer_secrets() {
     [ -n "$has_new_secret" ]
 }
 
-# offer_secret NAME NODES: asks until these nodes have accepted one value, or the administrator skips it.
+# offer_secret NAME NODES: sets the sealed value, or else asks until these nodes have accepted one value, or the
+# administrator skips it.
 offer_secret() {
-    while prompt_secret "$1" "$(join_words "$2")"; do
-        set_secret "$1" "$2" || continue
+    offer_sealed_secret "$1" "$2"
+    if [ -z "$unserved_nodes" ]; then return 0; fi
+    if [ -z "$has_explained_prompts" ]; then print_wrapped '' 'Some secrets are missing. At a prompt, Enter skips the secret.'; fi
+    has_explained_prompts=yes
+    while prompt_secret "$1" "$(join_words "$unserved_nodes")"; do
+        set_secret "$1" "$unserved_nodes" || continue
         has_new_secret=yes
         if [ "$secret_form" = token ]; then read_typed_answer 'Store the token'\''s value, then press Enter.'; fi
         break
@@ -2257,14 +2262,14 @@ offer_secret() {
     secret_value=''
 }
 
-# set_secret NAME NODES: sets it on one node after another, and fails as soon as one of them does.
+# set_secret NAME NODES [SEALED-ENTRY]: sets it on one node after another, and fails as soon as one of them does.
 set_secret() {
     has_paused=''
     for receiving_node in $2; do
         if can_secret_lock_out "$1"; then expose_node "$receiving_node"; fi
         begin_node_change "$receiving_node"
         # The script writes a new token only to a pipe.
-        encode_secret | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
+        encode_secret "${3:-}" | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
         need_new_login "$receiving_node"
         if ! has_finished "$receiving_node"; then
             print_findings "$receiving_node"
@@ -2280,8 +2285,13 @@ set_secret() {
     done
 }
 
-# encode_secret: prints the answer of prompt_secret as two lines of base64. Only a certificate uses the second one.
+# encode_secret SEALED-ENTRY: prints that value, or without one the answer of prompt_secret, as two lines of base64. Only
+# a certificate uses the second one.
 encode_secret() {
+    if [ -n "$1" ]; then
+        encode_sealed_secret "$1"
+        return
+    fi
     case $secret_form in
         line) printf '%s\n' "$secret_value" | base64 -w 0 || return 1 ;;
         file | certificate) base64 -w 0 <"$secret_path" || return 1 ;;
@@ -2307,6 +2317,139 @@ send_secret() {
         printf "%s\n" "$second" | base64 -d | {
             printf "%s\n" "$first" | base64 -d | sh "$script" "$@" 3>&1 >&2
         } 4<&0' secret "$2" --tap $secret_options
+}
+
+# --- Sealed secrets: the file CLUSTER.sealed of "pvegen bundle --seal", which is encrypted like a copy of /etc/pve
+# Its text is the line "pvegen-secrets 1 CLUSTER", and a line "ENTRY BASE64" for each secret. ENTRY is the secret's
+# name, or NAME/NODE if each node has its own value. That text and the key are only in this shell's memory and in pipes.
+
+sealed_text='' has_asked_for_key=''
+
+# offer_sealed_secret NAME NODES: sets the secret from the sealed file on those nodes that have none. $unserved_nodes
+# are those that still need a prompt.
+offer_sealed_secret() {
+    unserved_nodes=$2
+    secret_form=$(get_secret_form "$1")
+    if [ "$secret_form" = token ] || [ -z "$(find_sealed_file)" ]; then return 0; fi
+    vacant_nodes=''
+    for candidate_node in $2; do
+        if is_secret_absent "$1" "$candidate_node"; then
+            vacant_nodes=${vacant_nodes:+$vacant_nodes }$candidate_node
+        else
+            need_answer "$?" "$candidate_node"
+            print_wrapped "$1: $candidate_node already has a value, which a sealed secret never replaces."
+        fi
+    done
+    if [ -z "$vacant_nodes" ] || ! open_sealed_file; then return 0; fi
+    sealed_entry=$1
+    if [ "$(get_secret_scope "$1")" = node ]; then sealed_entry=$1/$vacant_nodes; fi
+    if ! print_sealed_value "$sealed_entry" >/dev/null; then return 0; fi
+    if set_secret "$1" "$vacant_nodes" "$sealed_entry"; then
+        has_new_secret=yes
+        unserved_nodes=$(drop_words "$2" "$vacant_nodes")
+        print_wrapped "$sealed_entry: set from the sealed file."
+    else
+        print_wrapped "$sealed_entry: the sealed value was not accepted."
+    fi
+}
+
+# find_sealed_file: prints its path. It is beside the archive, or in an ISO image beside this script.
+find_sealed_file() {
+    for sealed_folder in "$(print_bundle_folder)" "$folder" "$printed_mount_point"; do
+        [ -f "$sealed_folder/$cluster.sealed" ] || continue
+        printf '%s\n' "$sealed_folder/$cluster.sealed"
+        break
+    done
+}
+
+# is_secret_absent NAME NODE: returns whether the node has no value at all. A script also requests its own secrets if a
+# password is locked, a file was edited, or a certificate or subscription has expired. A package's unmodified
+# configuration file is no secret.
+is_secret_absent() {
+    if [ "$(get_secret_scope "$1")" = cluster ]; then return 0; fi
+    # shellcheck disable=SC2016 # for the node's shell
+    query_node "$2" sh -c '
+        case $1 in
+            account/*) getent shadow "${1#*/}" | grep -q -e "^[^:]*:[!*]*:" ;;
+            certificate) [ -e /etc/pve/.members ] && [ ! -e /etc/pve/local/pveproxy-ssl.pem ] ;;
+            subscription) [ ! -e /etc/subscription ] ;;
+            file/*)
+                path=${1#file}
+                [ -e "$path" ] || exit 0
+                checksum=$(md5sum <"$path") || exit 1
+                dpkg-query -W -f "\${Conffiles}\n" | grep -q -x -F -e " $path ${checksum%% *}"
+                ;;
+            *) false ;;
+        esac' sh "$1" </dev/null >/dev/null
+}
+
+# open_sealed_file: returns whether $sealed_text is available. The first call asks for the key, until it fits or the
+# administrator gives up.
+open_sealed_file() {
+    if [ -z "$has_asked_for_key" ]; then
+        has_asked_for_key=yes
+        sealed_file=$(find_sealed_file)
+        print_wrapped '' "Some secrets are missing. To open $sealed_file, type its key. Nothing is shown as you type."
+        # shellcheck disable=SC3045 # all supported shells have it
+        ulimit -c 0 # a core file would contain the secrets
+        while typed_key=$(read_hidden_line 'Key of the sealed secrets (Enter to type each secret instead): '); do
+            if [ -z "$typed_key" ] || try_typed_key "$sealed_file"; then break; fi
+        done
+        typed_key=''
+    fi
+    [ -n "$sealed_text" ]
+}
+
+# try_typed_key FILE: sets $sealed_text if $typed_key opens the file. It fails only if another key may help.
+try_typed_key() {
+    if ! printf '%s\n' "$typed_key" | normalize_sealing_key >/dev/null; then
+        print_wrapped 'This key has a typing error. It has 25 characters, and none is 0, 1, I, L or O. Type it again.'
+        return 1
+    fi
+    sealed_text=$(printf '%s\n' "$typed_key" | normalize_sealing_key | decrypt_copy "$1")
+    case $? in
+        0)
+            if [ "$(printf '%s\n' "$sealed_text" | sed -n 1p)" = "pvegen-secrets 1 $cluster" ]; then return 0; fi
+            print_wrapped "$1 does not have the secrets of the cluster $cluster, so it is not used."
+            ;;
+        3)
+            print_wrapped "This key does not fit $1. Each cluster and each sealing has its own key."
+            return 1
+            ;;
+        2 | 4) print_wrapped "$1 is damaged, so it is not used. Copy it again, and repeat this command." ;;
+        *) print_wrapped "$1 cannot be read or decrypted, so it is not used." ;;
+    esac
+    sealed_text=''
+}
+
+# normalize_sealing_key <KEY: prints the key in capitals, without separators. Fails if its check digit is wrong: the sum
+# of each character's value times its position must be a multiple of 31.
+normalize_sealing_key() {
+    awk '{
+        key = toupper($0)
+        gsub(/[- \t\r]/, "", key)
+        if (length(key) != 25) exit 1
+        for (position = 1; position <= 25; position++) {
+            value = index("23456789ABCDEFGHJKMNPQRSTUVWXYZ", substr(key, position, 1)) - 1
+            if (value < 0) exit 1
+            sum += value * position
+        }
+        if (sum % 31) exit 1
+        print key
+    }'
+}
+
+# print_sealed_value ENTRY: prints its value in base64. Fails if the file has none.
+print_sealed_value() {
+    printf '%s\n' "$sealed_text" | entry=$1 awk '
+        NR > 1 && $1 == ENVIRON["entry"] { print $2; is_found = 1 }
+        END { exit !is_found }'
+}
+
+# encode_sealed_secret ENTRY: works like encode_secret. A certificate's value has both the chain and the key.
+encode_sealed_secret() {
+    print_sealed_value "$1" || return 1
+    if [ "$secret_form" = certificate ]; then print_sealed_value "$1"; else echo; fi
 }
 
 # --- The command update
@@ -4480,6 +4623,68 @@ read_ceph_conf() {
 # writes the file, but Ceph exists only from then on.
 has_ceph_monitor() {
     read_ceph_conf | awk '$1 ~ /^mon[.]/ || $2 == "mon_host" && NF > 2 { found = 1 } END { exit !found }'
+}
+
+# decrypt_copy COPY <SECRET: verifies the copy, and then prints its contents. It prints nothing and returns 2 if COPY
+# has no known format, 3 if the secret is wrong, and 4 if COPY is changed or truncated. Any other failure returns 1.
+decrypt_copy() {
+    run_copy_cipher decrypt "$1"
+}
+
+# run_copy_cipher encrypt|decrypt FILE <SECRET: implements encrypt_copy and decrypt_copy. The secret and the keys are
+# only in memory and in pipes. It does not use the PBKDF2 of openssl enc, which needs 1.1.1 and yields no key for an
+# HMAC. Newer versions warn about that on standard error, but the password that they get is already a derived key.
+run_copy_cipher() {
+    # shellcheck disable=SC2016 # for perl
+    perl -e '
+        use strict;
+        use Digest::SHA qw(hmac_sha256 hmac_sha256_hex);
+        my ($action, $path) = @ARGV;
+        (my $secret = <STDIN>) =~ s/\r?\n\z//;
+        length $secret or exit 1;
+        undef $/;
+
+        # PBKDF2 (RFC 8018) yields the master key.
+        sub derive_keys {
+            my $master = my $round = hmac_sha256(shift() . pack("N", 1), $secret);
+            $master ^= $round = hmac_sha256($round, $secret) for 2 .. 200_000;
+            my $check = substr(hmac_sha256_hex("check", $master), 0, 16);
+            return (hmac_sha256_hex("cipher", $master), hmac_sha256("mac", $master), $check);
+        }
+
+        sub open_openssl {
+            my ($direction, $key, @options) = @_;
+            local $^F = 1000; # openssl inherits the pipe
+            pipe(my $reader, my $writer) or exit 1;
+            print $writer "$key\n";
+            close $writer;
+            push @options, qw(-aes-256-cbc -md sha256 -pass), "fd:" . fileno $reader;
+            open(my $openssl, $direction, "openssl", "enc", @options) or exit 1;
+            return $openssl;
+        }
+
+        if ($action eq "encrypt") {
+            my ($salt) = qx(openssl rand -hex 16) =~ /^([0-9a-f]{32})$/ or exit 1;
+            my ($cipher_key, $mac_key, $check) = derive_keys($salt);
+            my $openssl = open_openssl("-|", $cipher_key, "-in", $path);
+            my $signed = "pvegen-copy 1 $salt $check\n" . <$openssl>;
+            close $openssl or exit 1;
+            print $signed, hmac_sha256($signed, $mac_key) and close STDOUT or exit 1;
+        } else {
+            # The file is read once, so it cannot change between the verification and the decryption.
+            open(my $file, "<", $path) or exit 1;
+            defined(my $signed = <$file>) or exit 1;
+            my ($header, $salt, $stored_check) = $signed =~ /\A(pvegen-copy 1 ([0-9a-f]{32}) ([0-9a-f]{16})\n)/
+                or exit 2;
+            my ($cipher_key, $mac_key, $check) = derive_keys($salt);
+            $check eq $stored_check or exit 3;
+            my $stored_mac = substr($signed, -32, 32, "");
+            # Comparing keyed hashes of both takes a time that reveals nothing about the right HMAC.
+            hmac_sha256(hmac_sha256($signed, $mac_key), $mac_key) eq hmac_sha256($stored_mac, $mac_key) or exit 4;
+            $SIG{PIPE} = "IGNORE";
+            my $openssl = open_openssl("|-", $cipher_key, "-d");
+            print $openssl substr($signed, length $header) and close $openssl or exit 1;
+        }' "$1" "$2" 2>/dev/null
 }
 
 # is_pvegen_medium DIRECTORY: returns whether "pvegen medium" has completed a release in it.

@@ -13,6 +13,7 @@ from typing import Any
 from pvegen.bundle import make_bundle_error
 from pvegen.bundle.archive import LARGEST, MADE, pack_tar, unpack_tar
 from pvegen.bundle.contents import Bundle, read_manifest, sort_bundle_files
+from pvegen.bundle.sealed import get_sealed_name
 from pvegen.messages.errors import UserError
 from pvegen.output.manifest import SUMS, compute_sha256sums
 
@@ -26,15 +27,18 @@ def is_iso_image(data: bytes) -> bool:
     return data[_MAGIC] == b"CD001"
 
 
-def pack_iso(bundle: Bundle, signature: bytes | None = None) -> bytes:
+def pack_iso(bundle: Bundle, signature: bytes | None = None, sealed: bytes = b"") -> bytes:
     """Returns a bundle as the bytes of an ISO image. Raises UserError if pycdlib is not installed.
 
     Each file has three names: the full name (Rock Ridge, for Linux), a possibly shortened name (Joliet), and a number
     (plain ISO 9660). Rock Ridge and Joliet each get a SHA256SUMS with their own names. With the `signature` of the
-    bundle's tar archive, the image also has these two files, for `pvegen-bundle`.
+    bundle's tar archive, the image also has these two files, for `pvegen-bundle`. It also has any `sealed` secrets,
+    because a file beside the image would not reach the node. Their key authenticates them, so they have no checksum.
     """
     if signature is not None:
         bundle = _add_signed_archive(bundle, signature)
+    if sealed:
+        bundle = Bundle(bundle.cluster, bundle.files | {get_sealed_name(bundle.cluster): sealed})
     pycdlib = _import_pycdlib()
     image, stream = pycdlib.PyCdlib(), io.BytesIO()
 
@@ -102,11 +106,13 @@ def unpack_iso(where: str, data: bytes) -> Bundle:
         raise make_bundle_error("no_iso", path=where, why=error) from error
 
     # Unlike a tar archive, an image has no folder with the cluster's name.
-    bundle = Bundle(read_manifest(where, files).cluster, sort_bundle_files(files))
+    cluster = read_manifest(where, files).cluster
+    sealed = files.pop(get_sealed_name(cluster), b"")
+    bundle = Bundle(cluster, sort_bundle_files(files))
     signature = files.get(f"{bundle.cluster}.tar.sig")
     if signature is not None:
         bundle = unpack_tar(where, files.get(f"{bundle.cluster}.tar", b""))
-    if pack_iso(bundle, signature) != data:
+    if pack_iso(bundle, signature, sealed) != data:
         raise make_bundle_error("not_canonical", path=where)
     return bundle
 

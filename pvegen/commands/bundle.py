@@ -15,8 +15,10 @@ from pvegen.bundle.commit import find_commit
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder, read_manifest
 from pvegen.bundle.iso import pack_iso
 from pvegen.bundle.next_steps import format_next_steps
+from pvegen.bundle.sealed import get_sealed_name
 from pvegen.bundle.signers import create_signature_files, list_signers
 from pvegen.commands import options
+from pvegen.commands.sealing import print_keys, seal_bundles
 from pvegen.commands.sign import write_signature
 from pvegen.comparison.stale_build import (
     require_current_build,
@@ -24,6 +26,7 @@ from pvegen.comparison.stale_build import (
     warn_of_missing_description,
     warn_of_stale_build,
 )
+from pvegen.messages.catalogue import format_message
 from pvegen.output.manifest import MANIFEST
 
 
@@ -50,6 +53,10 @@ class _BundleFile(NamedTuple):
 @click.option(
     "--runbook", type=options.FOLDER_PATH, metavar="DIR", help="Include the runbook of `pvegen diff --runbook DIR`."
 )
+@click.option("--seal", is_flag=True, help="Prompt for the secrets, and encrypt them into CLUSTER.sealed.")
+@click.option(
+    "--seal-from", type=options.FOLDER_PATH, metavar="DIR", help="Seal the secrets in this folder, one file for each."
+)
 @options.old_build
 def command(**given: Any) -> int:
     """Pack a built folder into one file for air-gapped nodes.
@@ -66,6 +73,8 @@ def write_bundles(
     iso: bool,
     key: Path | None = None,
     runbook: Path | None = None,
+    seal: bool = False,
+    seal_from: Path | None = None,
     old_build: bool = False,
 ) -> int:
     """Writes a bundle for each built folder. Nothing is written if one was modified, or if signing fails.
@@ -92,8 +101,14 @@ def write_bundles(
     paths = [Path(place) if is_file_name else Path(place) / f"{bundle.cluster}.tar" for bundle in bundles]
     manifests = [read_manifest(bundle.cluster, bundle.files) for bundle in bundles]
     commits = list(map(find_commit, manifests, folders)) if key else []
-    outputs = _pack_bundle_files(bundles, paths, key, commits, iso=iso)
+    seals = seal_bundles(bundles, seal_from, prompts=seal) if seal or seal_from else []
+    sealed_files = {one.cluster: one.data for one in seals if one.data}
+    outputs = _pack_bundle_files(bundles, paths, key, commits, sealed_files, iso=iso)
 
+    for cluster, data in sealed_files.items():
+        sealed_path = paths[0].parent / get_sealed_name(cluster)
+        file.write_atomically(sealed_path, data)
+        print(format_message("seal", "written", path=sealed_path))
     for bundle, path, data, signature in outputs:
         file.write_atomically(path, data)
         digest = hashlib.sha256(data).hexdigest()
@@ -104,6 +119,8 @@ def write_bundles(
             print(format_next_steps(bundle, path.name, data))
     if not key:
         print(format_bundle_message("sign_next", path=" ".join(str(output.path) for output in outputs)))
+    if seals:
+        print_keys(seals)
     return 0
 
 
@@ -114,7 +131,13 @@ def _is_bundle_filename(place: str) -> bool:
 
 
 def _pack_bundle_files(
-    bundles: list[Bundle], paths: list[Path], key: Path | None, commits: list[str], *, iso: bool
+    bundles: list[Bundle],
+    paths: list[Path],
+    key: Path | None,
+    commits: list[str],
+    sealed_files: dict[str, bytes],
+    *,
+    iso: bool,
 ) -> list[_BundleFile]:
     """Returns the bundles' tar archives and optional ISO images, each signed with its commit if there is a key."""
 
@@ -132,7 +155,8 @@ def _pack_bundle_files(
     if not iso:
         return archives
     # An image contains the signed archive, so it is packed and signed afterwards.
-    return archives + make_files(".iso", [pack_iso(tar.bundle, tar.signature) for tar in archives])
+    images = [pack_iso(tar.bundle, tar.signature, sealed_files.get(tar.bundle.cluster, b"")) for tar in archives]
+    return archives + make_files(".iso", images)
 
 
 def find_only_built_folder(dist: Path) -> Path:

@@ -84,7 +84,7 @@ def _set_named_secret(
     if kind.scope == "cluster" and task.nodes[0].joins and logins[task.nodes[0].name].state != "member":
         raise run_error("secret_not_joined", node=task.nodes[0].name, name=name)
 
-    values = _get_values(task, files)
+    values = get_secret_values(name, _join_node_names(task), files)
     if values is None:
         raise run_error("secret_empty", name=name)
     succeeded = set_secret(task, values, choose_script_output(advice, verbose=verbose))
@@ -173,15 +173,18 @@ def _explain_unknown_secret(name: str, nodes: Sequence[Node]) -> Exception:
 def _ask_for_values(task: SecretTask) -> list[SecretValue] | None:
     """Prompts for a missing secret. Returns None if the user skips it."""
     if get_secret_kind(task.name).form == "token":
-        answer = _prompt("ask_token", task)
+        answer = _prompt("ask_token", task.name, _join_node_names(task))
         # A token needs no value, only consent.
         return [] if answer.lower() in ("y", "yes") else None
-    return _get_values(task, SecretFiles())
+    return get_secret_values(task.name, _join_node_names(task), SecretFiles())
 
 
-def _get_values(task: SecretTask, files: SecretFiles) -> list[SecretValue] | None:
-    """Reads or prompts for what the script needs for this secret. Returns None if the input is empty."""
-    form = get_secret_kind(task.name).form
+def get_secret_values(name: str, nodes: str, files: SecretFiles) -> list[SecretValue] | None:
+    """Reads or prompts for what the script needs for this secret. Returns None if the input is empty.
+
+    `nodes` names the receivers in a prompt.
+    """
+    form = get_secret_kind(name).form
     if form == "token":
         return []
 
@@ -189,13 +192,13 @@ def _get_values(task: SecretTask, files: SecretFiles) -> list[SecretValue] | Non
     if path is None and not _has_terminal():
         path = "-"
     elif path is None and form == "line":
-        if notice := get_secret_kind(task.name).notice:
+        if notice := get_secret_kind(name).notice:
             _print_message(notice)
-        return _prompt_for_password(task)
+        return _prompt_for_password(name, nodes)
     elif path is None:
-        path = os.path.expanduser(_prompt("ask_certificate" if form == "certificate" else "ask_file", task))
+        path = os.path.expanduser(_prompt("ask_certificate" if form == "certificate" else "ask_file", name, nodes))
         if path and form == "certificate" and key_path is None:
-            key_path = os.path.expanduser(_prompt("ask_key", task))
+            key_path = os.path.expanduser(_prompt("ask_key", name, nodes))
     if not path:
         return None
 
@@ -211,15 +214,15 @@ def _get_values(task: SecretTask, files: SecretFiles) -> list[SecretValue] | Non
     return [value]
 
 
-def _prompt_for_password(task: SecretTask) -> list[SecretValue] | None:
-    question = "ask_node_secret" if get_secret_kind(task.name).scope == "node" else "ask_secret"
-    password = prompt_password(run_message(question, name=task.name, nodes=_join_node_names(task)))
+def _prompt_for_password(name: str, nodes: str) -> list[SecretValue] | None:
+    question = "ask_node_secret" if get_secret_kind(name).scope == "node" else "ask_secret"
+    password = prompt_password(run_message(question, name=name, nodes=nodes))
     if not password:
         return None
-    if get_secret_kind(task.name).is_chosen:
+    if get_secret_kind(name).is_chosen:
         repeated = prompt_password(run_message("ask_secret_again"))
         if repeated != password:
-            raise run_error("secret_mismatch", name=task.name)
+            raise run_error("secret_mismatch", name=name)
     return [SecretValue(f"{password}\n".encode("utf-8", "surrogateescape"), _STANDARD_INPUT)]
 
 
@@ -249,9 +252,9 @@ def _take_first_line(value: SecretValue) -> SecretValue:
     return value._replace(data=line + b"\n" if line else b"")
 
 
-def _prompt(question: str, task: SecretTask) -> str:
+def _prompt(question: str, name: str, nodes: str) -> str:
     """Asks on standard error, because standard output is reserved for tokens."""
-    print(run_message(question, name=task.name, nodes=_join_node_names(task)), end="", file=sys.stderr, flush=True)
+    print(run_message(question, name=name, nodes=nodes), end="", file=sys.stderr, flush=True)
     line = sys.stdin.readline()
     if not line:
         raise errors.abort_prompt()

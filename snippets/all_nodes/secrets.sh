@@ -3,6 +3,7 @@
 # sets $secret_form: line ($secret_value), file ($secret_path), certificate (also $secret_key_path) or token (no input).
 
 offered_secrets='' # a run asks for each secret only once
+has_explained_prompts=''
 
 # offer_secrets NODES [FILTER]: asks for the secrets that these nodes lack, and for whose names the command FILTER
 # succeeds. Returns whether any was set.
@@ -11,7 +12,6 @@ offer_secrets() {
     has_new_secret=''
     for missing_secret in $(with_results receipt "$1" list_missing_secrets); do
         if is_word "$missing_secret" "$offered_secrets" || ! "${2:-true}" "$missing_secret"; then continue; fi
-        if [ -z "$offered_secrets" ]; then print_wrapped '' {{ m("ask.secrets_missing") }}; fi
         offered_secrets="$offered_secrets $missing_secret"
         lacking_nodes=$(list_nodes_with_line "$1" -x -F -e "secret $missing_secret")
         case $(get_secret_scope "$missing_secret") in
@@ -23,10 +23,15 @@ offer_secrets() {
     [ -n "$has_new_secret" ]
 }
 
-# offer_secret NAME NODES: asks until these nodes have accepted one value, or the administrator skips it.
+# offer_secret NAME NODES: sets the sealed value, or else asks until these nodes have accepted one value, or the
+# administrator skips it.
 offer_secret() {
-    while prompt_secret "$1" "$(join_words "$2")"; do
-        set_secret "$1" "$2" || continue
+    offer_sealed_secret "$1" "$2"
+    if [ -z "$unserved_nodes" ]; then return 0; fi
+    if [ -z "$has_explained_prompts" ]; then print_wrapped '' {{ m("ask.secrets_missing") }}; fi
+    has_explained_prompts=yes
+    while prompt_secret "$1" "$(join_words "$unserved_nodes")"; do
+        set_secret "$1" "$unserved_nodes" || continue
         has_new_secret=yes
         if [ "$secret_form" = token ]; then read_typed_answer {{ m("ask.store_token") }}; fi
         break
@@ -36,14 +41,14 @@ offer_secret() {
 
 {!# A secret may lock the administrator out. expose_node records that risk, and pause_for_login waits for a test
     login, once until $has_paused is cleared. need_new_login ends the run if SSH to the node no longer works. #!}
-# set_secret NAME NODES: sets it on one node after another, and fails as soon as one of them does.
+# set_secret NAME NODES [SEALED-ENTRY]: sets it on one node after another, and fails as soon as one of them does.
 set_secret() {
     has_paused=''
     for receiving_node in $2; do
         if can_secret_lock_out "$1"; then expose_node "$receiving_node"; fi
         begin_node_change "$receiving_node"
         # The script writes a new token only to a pipe.
-        encode_secret | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
+        encode_secret "${3:-}" | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
         need_new_login "$receiving_node"
         if ! has_finished "$receiving_node"; then
             print_findings "$receiving_node"
@@ -59,8 +64,13 @@ set_secret() {
     done
 }
 
-# encode_secret: prints the answer of prompt_secret as two lines of base64. Only a certificate uses the second one.
+# encode_secret SEALED-ENTRY: prints that value, or without one the answer of prompt_secret, as two lines of base64. Only
+# a certificate uses the second one.
 encode_secret() {
+    if [ -n "$1" ]; then
+        encode_sealed_secret "$1"
+        return
+    fi
     case $secret_form in
         line) printf '%s\n' "$secret_value" | base64 -w 0 || return 1 ;;
         file | certificate) base64 -w 0 <"$secret_path" || return 1 ;;
@@ -90,3 +100,5 @@ send_secret() {
             printf "%s\n" "$first" | base64 -d | sh "$script" "$@" 3>&1 >&2
         } 4<&0' secret "$2" --tap $secret_options
 }
+
+{% include 'all_nodes/sealed.sh' %}

@@ -1,0 +1,133 @@
+# --- Sealed secrets: the file CLUSTER.sealed of "pvegen bundle --seal", which is encrypted like a copy of /etc/pve
+# Its text is the line "pvegen-secrets 1 CLUSTER", and a line "ENTRY BASE64" for each secret. ENTRY is the secret's
+# name, or NAME/NODE if each node has its own value. That text and the key are only in this shell's memory and in pipes.
+{!# Standard output is a terminal here. set_secret runs the node scripts, which validate each value. #!}
+
+sealed_text='' has_asked_for_key=''
+
+# offer_sealed_secret NAME NODES: sets the secret from the sealed file on those nodes that have none. $unserved_nodes
+# are those that still need a prompt.
+offer_sealed_secret() {
+    unserved_nodes=$2
+    secret_form=$(get_secret_form "$1")
+    if [ "$secret_form" = token ] || [ -z "$(find_sealed_file)" ]; then return 0; fi
+    vacant_nodes=''
+    for candidate_node in $2; do
+        if is_secret_absent "$1" "$candidate_node"; then
+            vacant_nodes=${vacant_nodes:+$vacant_nodes }$candidate_node
+        else
+            need_answer "$?" "$candidate_node"
+            print_wrapped "$1: $candidate_node already has a value, which a sealed secret never replaces."
+        fi
+    done
+    if [ -z "$vacant_nodes" ] || ! open_sealed_file; then return 0; fi
+    sealed_entry=$1
+    if [ "$(get_secret_scope "$1")" = node ]; then sealed_entry=$1/$vacant_nodes; fi
+    if ! print_sealed_value "$sealed_entry" >/dev/null; then return 0; fi
+    if set_secret "$1" "$vacant_nodes" "$sealed_entry"; then
+        has_new_secret=yes
+        unserved_nodes=$(drop_words "$2" "$vacant_nodes")
+        print_wrapped "$sealed_entry: set from the sealed file."
+    else
+        print_wrapped "$sealed_entry: the sealed value was not accepted."
+    fi
+}
+
+# find_sealed_file: prints its path. It is beside the archive, or in an ISO image beside this script.
+find_sealed_file() {
+    for sealed_folder in "$(print_bundle_folder)" "$folder" "$printed_mount_point"; do
+        [ -f "$sealed_folder/$cluster.sealed" ] || continue
+        printf '%s\n' "$sealed_folder/$cluster.sealed"
+        break
+    done
+}
+
+# is_secret_absent NAME NODE: returns whether the node has no value at all. A script also requests its own secrets if a
+# password is locked, a file was edited, or a certificate or subscription has expired. A package's unmodified
+# configuration file is no secret.
+is_secret_absent() {
+    if [ "$(get_secret_scope "$1")" = cluster ]; then return 0; fi
+    # shellcheck disable=SC2016 # for the node's shell
+    query_node "$2" sh -c '
+        case $1 in
+            account/*) getent shadow "${1#*/}" | grep -q -e "^[^:]*:[!*]*:" ;;
+            certificate) [ -e /etc/pve/.members ] && [ ! -e /etc/pve/local/pveproxy-ssl.pem ] ;;
+            subscription) [ ! -e /etc/subscription ] ;;
+            file/*)
+                path=${1#file}
+                [ -e "$path" ] || exit 0
+                checksum=$(md5sum <"$path") || exit 1
+                dpkg-query -W -f "\${Conffiles}\n" | grep -q -x -F -e " $path ${checksum%% *}"
+                ;;
+            *) false ;;
+        esac' sh "$1" </dev/null >/dev/null
+}
+
+# open_sealed_file: returns whether $sealed_text is available. The first call asks for the key, until it fits or the
+# administrator gives up.
+open_sealed_file() {
+    if [ -z "$has_asked_for_key" ]; then
+        has_asked_for_key=yes
+        sealed_file=$(find_sealed_file)
+        print_wrapped '' "Some secrets are missing. To open $sealed_file, type its key. Nothing is shown as you type."
+        # shellcheck disable=SC3045 # all supported shells have it
+        ulimit -c 0 # a core file would contain the secrets
+        while typed_key=$(read_hidden_line 'Key of the sealed secrets (Enter to type each secret instead): '); do
+            if [ -z "$typed_key" ] || try_typed_key "$sealed_file"; then break; fi
+        done
+        typed_key=''
+    fi
+    [ -n "$sealed_text" ]
+}
+
+# try_typed_key FILE: sets $sealed_text if $typed_key opens the file. It fails only if another key may help.
+try_typed_key() {
+    if ! printf '%s\n' "$typed_key" | normalize_sealing_key >/dev/null; then
+        print_wrapped 'This key has a typing error. It has 25 characters, and none is 0, 1, I, L or O. Type it again.'
+        return 1
+    fi
+    sealed_text=$(printf '%s\n' "$typed_key" | normalize_sealing_key | decrypt_copy "$1")
+    case $? in
+        0)
+            if [ "$(printf '%s\n' "$sealed_text" | sed -n 1p)" = "pvegen-secrets 1 $cluster" ]; then return 0; fi
+            print_wrapped "$1 does not have the secrets of the cluster $cluster, so it is not used."
+            ;;
+        3)
+            print_wrapped "This key does not fit $1. Each cluster and each sealing has its own key."
+            return 1
+            ;;
+        2 | 4) print_wrapped "$1 is damaged, so it is not used. Copy it again, and repeat this command." ;;
+        *) print_wrapped "$1 cannot be read or decrypted, so it is not used." ;;
+    esac
+    sealed_text=''
+}
+
+# normalize_sealing_key <KEY: prints the key in capitals, without separators. Fails if its check digit is wrong: the sum
+# of each character's value times its position must be a multiple of 31.
+normalize_sealing_key() {
+    awk '{
+        key = toupper($0)
+        gsub(/[- \t\r]/, "", key)
+        if (length(key) != 25) exit 1
+        for (position = 1; position <= 25; position++) {
+            value = index("23456789ABCDEFGHJKMNPQRSTUVWXYZ", substr(key, position, 1)) - 1
+            if (value < 0) exit 1
+            sum += value * position
+        }
+        if (sum % 31) exit 1
+        print key
+    }'
+}
+
+# print_sealed_value ENTRY: prints its value in base64. Fails if the file has none.
+print_sealed_value() {
+    printf '%s\n' "$sealed_text" | entry=$1 awk '
+        NR > 1 && $1 == ENVIRON["entry"] { print $2; is_found = 1 }
+        END { exit !is_found }'
+}
+
+# encode_sealed_secret ENTRY: works like encode_secret. A certificate's value has both the chain and the key.
+encode_sealed_secret() {
+    print_sealed_value "$1" || return 1
+    if [ "$secret_form" = certificate ]; then print_sealed_value "$1"; else echo; fi
+}
