@@ -98,12 +98,16 @@ print_object_values() {
             }
         }
         # On older versions, $old_jobs provides them on standard input.
-        my @input = $kind eq "cron" ? () : "$root/$file";
-        for (@input) { -e or exit($! != 2); -f or exit 1 } # 2 is ENOENT
-        my $reader = $ENV{$file eq "user.cfg" ? "users" : "sections"};
-        my $lines;
-        if ($file eq "datacenter.cfg") { open $lines, "<", $input[0] or exit 1 }
-        else { open $lines, "-|", "awk", $reader, @input or exit 1 }
+        if ($kind ne "cron") {
+            # The file is opened only once, because Proxmox VE may delete it at any time, as it does ha/groups.cfg.
+            open STDIN, "<", "$root/$file" or $! == 2 ? exit : die "$root/$file: $!\n"; # 2 is ENOENT
+            -f STDIN or exit 1;
+        }
+        my $lines = \*STDIN;
+        if ($file ne "datacenter.cfg") {
+            open my $reader, "-|", "awk", $ENV{$file eq "user.cfg" ? "users" : "sections"} or exit 1;
+            $lines = $reader;
+        }
         while (<$lines>) {
             chomp;
             # These files store comments verbatim, so "%" starts no escape (PVE::Mapping::*, HA::Resources, HA::Groups).
