@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b978b45bd8e8d2b7048759606e40a32bc3b893b416dd87bb1c662cec85bcbd36'
+digest='51b8e23d9397c13dfebafebe2f37681d6ee1e04282050bedb92cce66a65dfae6'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3849,7 +3849,7 @@ is_api_port_rejected() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects e3854216c1d3ca0cd4f55b5af8f06b7317b98c3bb1b7d55561c1ee25880de1c4
+# CHAPTER objects 5c4694cd2f7e09cf7e6c51ec185ad62d611e4b0f41b7a2aefdedf204d1061a6a
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -4770,12 +4770,16 @@ print_object_values() {
             }
         }
         # On older versions, $old_jobs provides them on standard input.
-        my @input = $kind eq "cron" ? () : "$root/$file";
-        for (@input) { -e or exit($! != 2); -f or exit 1 } # 2 is ENOENT
-        my $reader = $ENV{$file eq "user.cfg" ? "users" : "sections"};
-        my $lines;
-        if ($file eq "datacenter.cfg") { open $lines, "<", $input[0] or exit 1 }
-        else { open $lines, "-|", "awk", $reader, @input or exit 1 }
+        if ($kind ne "cron") {
+            # The file is opened only once, because Proxmox VE may delete it at any time, as it does ha/groups.cfg.
+            open STDIN, "<", "$root/$file" or $! == 2 ? exit : die "$root/$file: $!\n"; # 2 is ENOENT
+            -f STDIN or exit 1;
+        }
+        my $lines = \*STDIN;
+        if ($file ne "datacenter.cfg") {
+            open my $reader, "-|", "awk", $ENV{$file eq "user.cfg" ? "users" : "sections"} or exit 1;
+            $lines = $reader;
+        }
         while (<$lines>) {
             chomp;
             # These files store comments verbatim, so "%" starts no escape (PVE::Mapping::*, HA::Resources, HA::Groups).
@@ -7863,7 +7867,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet a38b2d8223ac4d802c8e52491e0ab926c232de1f1b5d334791242a86817505ef
+# RUNTIME 0.16.0 etcnet 89decd2e45f6573089f819bc73cb41b8a12513a566167563457f860426d475d8
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14152,12 +14156,11 @@ find_surviving_keys() {
 
 # undo_root_keys: revokes all of root's keys that were ever described.
 undo_root_keys() {
-    undo_other_root_keys
+    undo_other_root_keys ''
     want_no_revoked_root_keys '' ''
 }
 
 # undo_other_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
-# shellcheck disable=SC2120 # only a step with keys passes arguments
 undo_other_root_keys() {
     described_root_keys=$*
     record_root_keys "$@"
@@ -18573,7 +18576,6 @@ describe_update_boot_files() {
 
 # warn_of_kept_settings DESCRIBED-SETTING...: names those files. Sets $is_initramfs_current if that is all that changes
 # for modprobe. The files that this run changes, which $candidates lists, do not count.
-# shellcheck disable=SC2120 # only a step with settings passes arguments
 warn_of_kept_settings() {
     is_initramfs_current=''
     if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
@@ -18872,7 +18874,7 @@ function print_result(    i, line, changes) {
 # undo_kernel: takes out the described pin, parameters and module settings. Loaded modules stay.
 undo_kernel() {
     undo_kernel_pin
-    warn_of_kept_settings
+    warn_of_kept_settings ''
     begin_kernel_step ''
     on_change boot-entries
     want_no_grub_block
@@ -25939,13 +25941,13 @@ get_module_settings() {
 # there is none, it prints /boot if the initramfs or the default boot entry has changed in another way.
 list_reboot_reasons() {
     [ -r /run/pvegen/kernel ] || return 0
-    # shellcheck disable=SC2094 # the file is only read
+    boot_kept=$(sed -n 's/^kept //p' /run/pvegen/kernel)
     while read -r boot_note boot_subject boot_settings; do
         case $boot_note in
             parameters)
                 # The parameters that are no longer described, except those that the kernel does not have anyway.
-                boot_kept="$(get_described_parameters) $(sed -n 's/^kept //p' /run/pvegen/kernel)"
-                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$boot_kept")
+                boot_removed=$(list_missing_words "$boot_subject $boot_settings" \
+                    "$(get_described_parameters) $boot_kept")
                 list_missing_words "$boot_removed" "$(list_missing_words "$boot_removed" "$(cat /proc/cmdline)")"
                 ;;
             updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;

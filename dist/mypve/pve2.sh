@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='095aa16e166a6f76fe05841a5e90d77631ad0cc2491cbe113b51c8e48a77745e'
+digest='c94679cf77cb31cb25db2a110fe9e73f3752b48a8fd51bce9322783d4d99c9c1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5913,7 +5913,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet a38b2d8223ac4d802c8e52491e0ab926c232de1f1b5d334791242a86817505ef
+# RUNTIME 0.16.0 etcnet 89decd2e45f6573089f819bc73cb41b8a12513a566167563457f860426d475d8
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12202,12 +12202,11 @@ find_surviving_keys() {
 
 # undo_root_keys: revokes all of root's keys that were ever described.
 undo_root_keys() {
-    undo_other_root_keys
+    undo_other_root_keys ''
     want_no_revoked_root_keys '' ''
 }
 
 # undo_other_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
-# shellcheck disable=SC2120 # only a step with keys passes arguments
 undo_other_root_keys() {
     described_root_keys=$*
     record_root_keys "$@"
@@ -16623,7 +16622,6 @@ describe_update_boot_files() {
 
 # warn_of_kept_settings DESCRIBED-SETTING...: names those files. Sets $is_initramfs_current if that is all that changes
 # for modprobe. The files that this run changes, which $candidates lists, do not count.
-# shellcheck disable=SC2120 # only a step with settings passes arguments
 warn_of_kept_settings() {
     is_initramfs_current=''
     if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
@@ -16922,7 +16920,7 @@ function print_result(    i, line, changes) {
 # undo_kernel: takes out the described pin, parameters and module settings. Loaded modules stay.
 undo_kernel() {
     undo_kernel_pin
-    warn_of_kept_settings
+    warn_of_kept_settings ''
     begin_kernel_step ''
     on_change boot-entries
     want_no_grub_block
@@ -23989,13 +23987,13 @@ get_module_settings() {
 # there is none, it prints /boot if the initramfs or the default boot entry has changed in another way.
 list_reboot_reasons() {
     [ -r /run/pvegen/kernel ] || return 0
-    # shellcheck disable=SC2094 # the file is only read
+    boot_kept=$(sed -n 's/^kept //p' /run/pvegen/kernel)
     while read -r boot_note boot_subject boot_settings; do
         case $boot_note in
             parameters)
                 # The parameters that are no longer described, except those that the kernel does not have anyway.
-                boot_kept="$(get_described_parameters) $(sed -n 's/^kept //p' /run/pvegen/kernel)"
-                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$boot_kept")
+                boot_removed=$(list_missing_words "$boot_subject $boot_settings" \
+                    "$(get_described_parameters) $boot_kept")
                 list_missing_words "$boot_removed" "$(list_missing_words "$boot_removed" "$(cat /proc/cmdline)")"
                 ;;
             updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;

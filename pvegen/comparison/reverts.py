@@ -6,8 +6,9 @@ refuses to run it without `--take-back` (see the shell function `need_newest`).
 
 from __future__ import annotations
 
+import contextlib
 import subprocess
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from pathlib import Path
 from typing import NamedTuple
 
@@ -24,6 +25,8 @@ from pvegen.targets import Targets, get_builtin_targets
 
 # How many commits of the description are searched.
 MAX_COMMITS = 20
+# A revert needs the replaced version, and the one that replaced it.
+_VERSIONS_IN_A_REVERT = 2
 
 
 class _Version(NamedTuple):
@@ -40,10 +43,8 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
     if nodes is not None and not nodes:
         return {}
     target = targets.load(now.description.cluster.target)
-    history = list(_read_description_git_history(Path(path), now, targets))
-    while history and hash_description(history[0].view) == hash_description(now):
-        del history[0]
-    if len(history) < 2:  # a revert needs the replaced version, and the one that replaced it
+    history = _load_earlier_versions(Path(path), now, targets)
+    if len(history) < _VERSIONS_IN_A_REVERT:
         return {}
     if nodes is None:
         previous = history[0].view
@@ -115,16 +116,19 @@ def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
     return {script.node: script for script in plan_node_scripts(view, targets.load(view.description.cluster.target))}
 
 
-def _read_description_git_history(path: Path, now: View, targets: Targets) -> Iterator[_Version]:
-    """Yields the valid committed versions of a description, newest first.
+def _load_earlier_versions(path: Path, now: View, targets: Targets) -> list[_Version]:
+    """Returns the valid committed versions before `now`, newest first. It stops if too few are left for a revert.
 
-    A commit also counts if it changes only an included file or a source file of the current description `now`.
+    A commit also counts if it changes only an included file or a source file of the current description.
     """
     files = [*list_description_files(path, now), *list_submodules(path, now)]
-    try:
+    versions: list[_Version] = []
+    with contextlib.suppress(OSError, subprocess.TimeoutExpired):
         log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", *files)
-        for commit in log.stdout.decode().split():
-            if view := load_committed_description(path, commit, targets):
-                yield _Version(commit, view)
-    except (OSError, subprocess.TimeoutExpired):
-        return
+        commits = log.stdout.decode().split()
+        while commits and len(versions) + len(commits) >= _VERSIONS_IN_A_REVERT:
+            commit = commits.pop(0)
+            view = load_committed_description(path, commit, targets)
+            if view and (versions or hash_description(view) != hash_description(now)):
+                versions.append(_Version(commit, view))
+    return versions

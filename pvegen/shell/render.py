@@ -86,6 +86,8 @@ class Renderer:
         self._templates = Templates(self._site, self.messages, marked=marked)
         self.steps = StepRenderer(self._templates, self.messages, self._site)
         self._runtimes = RuntimeBuilder(self.messages, self._render_shared_file)
+        # The latest rendering for each node. `diff` needs an old script twice: whole, and as its own code.
+        self._latest: dict[str, tuple[Script, str, list[RenderedStep]]] = {}
 
     def render_script(self, script: Script) -> RenderedScript:
         """Renders the script of one node. Raises SnippetError."""
@@ -163,6 +165,10 @@ class Renderer:
 
         The text still has the markers of `quote`, and a placeholder where the shared shell code will be inserted.
         """
+        latest = self._latest.get(script.node)
+        if latest and latest[0] is script:
+            return latest[1:]
+
         values = quote.mark_as_data(script.values)
         rendered_steps = [self.steps.render(step, values) for step in script.steps]
 
@@ -186,7 +192,9 @@ class Renderer:
                 name: limit for name, limit in values["limits"].items() if limit != _DEFAULT_LIMITS[name]
             },
         }
-        return self._templates.render_snippet("script.sh", values), rendered_steps
+        text = self._templates.render_snippet("script.sh", values)
+        self._latest[script.node] = script, text, rendered_steps
+        return text, rendered_steps
 
     def render_with_source_positions(self, script: Script, snippet: str = "script.sh") -> list[SourceLine]:
         """Renders a script's node-specific part or one shared file, and returns each line with its source position.

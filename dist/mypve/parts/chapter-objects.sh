@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects e3854216c1d3ca0cd4f55b5af8f06b7317b98c3bb1b7d55561c1ee25880de1c4
+# CHAPTER objects 5c4694cd2f7e09cf7e6c51ec185ad62d611e4b0f41b7a2aefdedf204d1061a6a
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -921,12 +921,16 @@ print_object_values() {
             }
         }
         # On older versions, $old_jobs provides them on standard input.
-        my @input = $kind eq "cron" ? () : "$root/$file";
-        for (@input) { -e or exit($! != 2); -f or exit 1 } # 2 is ENOENT
-        my $reader = $ENV{$file eq "user.cfg" ? "users" : "sections"};
-        my $lines;
-        if ($file eq "datacenter.cfg") { open $lines, "<", $input[0] or exit 1 }
-        else { open $lines, "-|", "awk", $reader, @input or exit 1 }
+        if ($kind ne "cron") {
+            # The file is opened only once, because Proxmox VE may delete it at any time, as it does ha/groups.cfg.
+            open STDIN, "<", "$root/$file" or $! == 2 ? exit : die "$root/$file: $!\n"; # 2 is ENOENT
+            -f STDIN or exit 1;
+        }
+        my $lines = \*STDIN;
+        if ($file ne "datacenter.cfg") {
+            open my $reader, "-|", "awk", $ENV{$file eq "user.cfg" ? "users" : "sections"} or exit 1;
+            $lines = $reader;
+        }
         while (<$lines>) {
             chomp;
             # These files store comments verbatim, so "%" starts no escape (PVE::Mapping::*, HA::Resources, HA::Groups).

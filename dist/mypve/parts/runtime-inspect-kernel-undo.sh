@@ -77,7 +77,7 @@ function print_result(    i, line, changes) {
 # undo_kernel: takes out the described pin, parameters and module settings. Loaded modules stay.
 undo_kernel() {
     undo_kernel_pin
-    warn_of_kept_settings
+    warn_of_kept_settings ''
     begin_kernel_step ''
     on_change boot-entries
     want_no_grub_block

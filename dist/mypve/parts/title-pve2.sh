@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='095aa16e166a6f76fe05841a5e90d77631ad0cc2491cbe113b51c8e48a77745e'
+digest='c94679cf77cb31cb25db2a110fe9e73f3752b48a8fd51bce9322783d4d99c9c1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

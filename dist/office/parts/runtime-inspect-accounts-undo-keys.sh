@@ -6,12 +6,11 @@
 
 # undo_root_keys: revokes all of root's keys that were ever described.
 undo_root_keys() {
-    undo_other_root_keys
+    undo_other_root_keys ''
     want_no_revoked_root_keys '' ''
 }
 
 # undo_other_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
-# shellcheck disable=SC2120 # only a step with keys passes arguments
 undo_other_root_keys() {
     described_root_keys=$*
     record_root_keys "$@"

@@ -3,7 +3,6 @@
 
 # warn_of_kept_settings DESCRIBED-SETTING...: names those files. Sets $is_initramfs_current if that is all that changes
 # for modprobe. The files that this run changes, which $candidates lists, do not count.
-# shellcheck disable=SC2120 # only a step with settings passes arguments
 warn_of_kept_settings() {
     is_initramfs_current=''
     if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi

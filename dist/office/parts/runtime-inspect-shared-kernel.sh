@@ -52,13 +52,13 @@ get_module_settings() {
 # there is none, it prints /boot if the initramfs or the default boot entry has changed in another way.
 list_reboot_reasons() {
     [ -r /run/pvegen/kernel ] || return 0
-    # shellcheck disable=SC2094 # the file is only read
+    boot_kept=$(sed -n 's/^kept //p' /run/pvegen/kernel)
     while read -r boot_note boot_subject boot_settings; do
         case $boot_note in
             parameters)
                 # The parameters that are no longer described, except those that the kernel does not have anyway.
-                boot_kept="$(get_described_parameters) $(sed -n 's/^kept //p' /run/pvegen/kernel)"
-                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$boot_kept")
+                boot_removed=$(list_missing_words "$boot_subject $boot_settings" \
+                    "$(get_described_parameters) $boot_kept")
                 list_missing_words "$boot_removed" "$(list_missing_words "$boot_removed" "$(cat /proc/cmdline)")"
                 ;;
             updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='be8b898bfe8a8ae06955cf7970b294ce769d1e6fcaf5a932b227c81fe6659c81'
+digest='99f574fad75bdc7246d08301c499e71063d400755d10c048d41a6738702652e3'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
