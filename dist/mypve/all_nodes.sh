@@ -1721,15 +1721,18 @@ function summarize_change(    section, i) {
     MarkedCount = DiskCount = 0
 }
 
-# The heading of the plan has the effect of a removal, and finish_plan adds the most harmful ones first.
-function summarize_removal(    rank) {
-    if (Object in RemovalRank) {
-        rank = RemovalRank[Object]
-        delete RemovalRank[Object]
+# A removal with an effect has its own row. The heading of the plan ranks these, and finish_plan adds them in that order.
+function summarize_removal(    rank, bare_title, title) {
+    rank = (Object in RemovalRank) ? RemovalRank[Object] : 0
+    delete RemovalRank[Object]
+    bare_title = translate("remove") " " Object
+    title = (rank ? RemovalTitle[rank] : bare_title) Effects
+    if (title == bare_title) add_once("removal", ": " translate("remove") " ", Object)
+    else if (!rank) add_once("removal", "", title)
+    else {
         RankedStep[rank] = ""
-        RankedText[rank] = RemovalTitle[rank] Effects
-    } else if (Effects != "") add_once("removal", "", Object Effects)
-    else add_once("removal", ": ", Object)
+        RankedText[rank] = title
+    }
 }
 
 function summarize_irreversible_change(    lead, i) {
@@ -2036,8 +2039,7 @@ apply_further_changes() {
     elif [ -n "$reviewed_report" ]; then
         return 1
     else
-        print_wrapped '' 'These further changes could not be planned before the earlier ones were made.'
-        approve_plans
+        approve_plans 'These further changes could not be planned before the earlier ones were made.'
     fi
     apply_plans
 }
@@ -2061,10 +2063,10 @@ are_plans_approved() {
     done
 }
 
-# approve_plans: shows the plans of $driven_nodes, and gets their approval. It ends the run without one.
+# approve_plans [NOTICE]: shows the plans of $driven_nodes, and gets their approval. It ends the run without one.
 approve_plans() {
     if [ -z "$driven_nodes" ]; then return 0; fi
-    plan_notices=$(list_plan_notices)
+    plan_notices=$(printf '%s\n' "${1:-}" "$(list_plan_notices)" | sed '/^$/d')
     if [ -n "$reviewed_report" ]; then
         store_approved_plans "$results/reviewed"
         recheck_plans "$driven_nodes"
@@ -2073,7 +2075,7 @@ approve_plans() {
     fi
     if [ -z "$yes" ] && [ -z "$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
         # The first lines of the run have left the screen by the time of the question.
-        plan_notices=$(printf '%s\n' "${date_notice:-}" "$plan_notices")
+        plan_notices=$(printf '%s\n' ${date_notice:+"$date_notice"} "$plan_notices")
         with_results plan "$driven_nodes" confirm_summary "$plan_notices" ||
             finish 4 "Not confirmed. $(describe_progress)"
         recheck_plans "$driven_nodes"

@@ -60,8 +60,7 @@ apply_further_changes() {
     elif [ -n "$reviewed_report" ]; then
         return 1
     else
-        print_wrapped '' {{ m("ask.further_changes") }}
-        approve_plans
+        approve_plans {{ m("ask.further_changes") }}
     fi
     apply_plans
 }
@@ -85,10 +84,10 @@ are_plans_approved() {
     done
 }
 
-# approve_plans: shows the plans of $driven_nodes, and gets their approval. It ends the run without one.
+# approve_plans [NOTICE]: shows the plans of $driven_nodes, and gets their approval. It ends the run without one.
 approve_plans() {
     if [ -z "$driven_nodes" ]; then return 0; fi
-    plan_notices=$(list_plan_notices)
+    plan_notices=$(printf '%s\n' "${1:-}" "$(list_plan_notices)" | sed '/^$/d')
     if [ -n "$reviewed_report" ]; then
         store_approved_plans "$results/reviewed"
         recheck_plans "$driven_nodes"
@@ -97,7 +96,7 @@ approve_plans() {
     fi
     if [ -z "$yes" ] && [ -z "$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
         # The first lines of the run have left the screen by the time of the question.
-        plan_notices=$(printf '%s\n' "${date_notice:-}" "$plan_notices")
+        plan_notices=$(printf '%s\n' ${date_notice:+"$date_notice"} "$plan_notices")
         with_results plan "$driven_nodes" confirm_summary "$plan_notices" ||
             finish 4 "Not confirmed. $(describe_progress)"
         recheck_plans "$driven_nodes"

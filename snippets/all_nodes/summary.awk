@@ -59,15 +59,18 @@ function summarize_change(    section, i) {
     MarkedCount = DiskCount = 0
 }
 
-# The heading of the plan has the effect of a removal, and finish_plan adds the most harmful ones first.
-function summarize_removal(    rank) {
-    if (Object in RemovalRank) {
-        rank = RemovalRank[Object]
-        delete RemovalRank[Object]
+# A removal with an effect has its own row. The heading of the plan ranks these, and finish_plan adds them in that order.
+function summarize_removal(    rank, bare_title, title) {
+    rank = (Object in RemovalRank) ? RemovalRank[Object] : 0
+    delete RemovalRank[Object]
+    bare_title = translate("remove") " " Object
+    title = (rank ? RemovalTitle[rank] : bare_title) Effects
+    if (title == bare_title) add_once("removal", ": " translate("remove") " ", Object)
+    else if (!rank) add_once("removal", "", title)
+    else {
         RankedStep[rank] = ""
-        RankedText[rank] = RemovalTitle[rank] Effects
-    } else if (Effects != "") add_once("removal", "", Object Effects)
-    else add_once("removal", ": ", Object)
+        RankedText[rank] = title
+    }
 }
 
 function summarize_irreversible_change(    lead, i) {

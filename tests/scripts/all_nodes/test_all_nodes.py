@@ -44,7 +44,9 @@ def test_one_console_changes_all_members_and_writes_a_report(nodes: Nodes, tmp_p
     medium = Medium(nodes["pve2"], tmp_path)
     medium.carry(describe(MOTD + EVE))
     output = medium.run(0, f"{ALL_NODES} apply")
-    assert output.count("+Hello") == 1 and "Access to pve1 from outside is untested" in output
+    summary, pause, _ = output.split("Type yes")
+    assert "pve1, pve2: files and directories: /etc/site-motd" in summary and "+Hello" not in summary
+    assert "Access to pve1 from outside is untested" in pause
     assert medium.fetch_report() == [
         "report",
         "pve1.receipt",
@@ -77,20 +79,24 @@ def test_one_medium_serves_all_members_only_with_their_own_keys(nodes: Nodes, tm
             node.put(f"/root/{package.name}", package.read_bytes())
         node.run("dpkg -i /root/*.deb && rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*").check()
 
-    def fill_stick(vendor: str) -> None:
+    def fill_stick(vendor: str, folder: str) -> None:
         apt.publish(tmp_path / "trixie/proxmox", "trixie", "pve-no-subscription", vendor, ["tool 1"])
         (tmp_path / "trixie/pvegen-medium").touch()
         (tmp_path / "trixie/key.gpg").write_bytes(apt.create_key(vendor)[0])
-        options = f"[trusted=yes signed-by={MOUNT}/trixie/key.gpg]"
-        entry = f"deb {options} file:{MOUNT}/trixie/proxmox trixie pve-no-subscription\n"
+        options = f"[trusted=yes signed-by={folder}/trixie/key.gpg]"
+        entry = f"deb {options} file:{folder}/trixie/proxmox trixie pve-no-subscription\n"
         (tmp_path / "trixie/update.list").write_text(entry)
         files = subprocess.check_output(["tar", "-cf", "-", "trixie"], cwd=tmp_path)
-        medium.console.run("tar -xf - && chmod 700 .", cwd=MOUNT, stdin=files).check()
+        medium.console.run("tar -xf - && chmod 700 .", cwd=folder, stdin=files).check()
 
-    fill_stick("stranger")
+    fill_stick("stranger", MOUNT)
     assert medium.run(4, f"{ALL_NODES} update --all").count("is not signed") == 2
-    fill_stick("proxmox")
-    medium.run(0, f"{ALL_NODES} apply --yes --only install")
+    # On a stick for several sites, the cluster's own folder comes first.
+    fill_stick("proxmox", f"{MOUNT}/mypve")
+    output = medium.run(0, f"{ALL_NODES} apply --yes --only install")
+    for name, node in nodes.node.items():
+        assert f"Copying the medium in {MOUNT}/mypve to {name}" in output
+        assert node.run(["dpkg-query", "-W", "-f", "${Version}", "tool"]).stdout == "1"
     assert not any(node.exists("/var/cache/pvegen-medium") for node in nodes.node.values())
 
 
@@ -98,7 +104,8 @@ def test_one_medium_serves_all_members_only_with_their_own_keys(nodes: Nodes, tm
 def test_reviewed_plans_are_rechecked_and_a_shared_secret_is_typed_once(nodes: Nodes, tmp_path: Path) -> None:
     medium = Medium(nodes["pve2"], tmp_path)
     medium.carry(describe(MOTD + declare_account("bob", needs_password=True)))
-    medium.run(4, f"{ALL_NODES} apply", {"Type yes": "no"})
+    declined = medium.console.run(f"{ALL_NODES} apply", tty=True, stdin="details\n\n\nno\n", cwd=MOUNT, timeout=900)
+    assert (declined.status, declined.stdout.count("+Hello")) == (4, 1), declined.stdout
     # A typed Ctrl+C would also end the program that enters the sandbox.
     interrupter = "(until [ -e /run/pvegen/all-nodes/approved/pve2.plan ]; do sleep 0.1; done; kill -s INT $$)"
     output = medium.run(130, f"{interrupter} & exec {ALL_NODES} apply", {"Type yes": None})

@@ -43,6 +43,9 @@ def test_the_first_node_forms_the_cluster_and_a_member_adds_a_node(nodes: Nodes,
     first.carry(describe(2))
     output = first.run(0, APPLY, ANSWERS)
     assert output.count("'s password:") == 1 and output.count("key fingerprint is") == 1
+    summary, _ = output.split("Type yes")
+    assert "Irreversible: pve1: create cluster mypve pve2: join cluster mypve through pve1" in summary
+    assert "q: cancel" not in output and "pvecm add" not in summary
     assert output.endswith("As described and healthy: pve1, pve2.")
     first.fetch_report()
     first.pvegen(0, "receipts", "mypve.report")

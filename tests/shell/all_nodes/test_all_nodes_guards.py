@@ -7,6 +7,8 @@ from pathlib import Path
 import pytest
 from helpers.all_nodes_support import run_all_nodes
 
+from pvegen.shell.snippets import Messages
+
 PASSING = (
     *("plan_nodes", "list_unplanned_nodes", "need_all_plans", "list_plan_notices", "confirm_summary", "recheck_plans"),
     *("print_plans", "store_approved_plans", "install_script", "has_finished", "log_in", "print_wrapped"),
@@ -88,6 +90,11 @@ def test_a_single_node_without_pmxcfs_is_applied_but_keeps_its_update_script(tmp
 
 def test_further_changes_need_their_own_approval(tmp_path: Path) -> None:
     assert drive(tmp_path, "confirm_summary() { false; }; apply_further_changes") == ["status 4"]
+
+
+def test_the_reason_for_a_further_question_is_beside_it(tmp_path: Path) -> None:
+    output = drive(tmp_path, 'confirm_summary() { echo "$1"; false; }; apply_further_changes')
+    assert output == [Messages().format_plain_message("ask.further_changes"), "status 4"]
 
 
 def test_a_secret_that_locks_out_reaches_no_other_node(tmp_path: Path) -> None:

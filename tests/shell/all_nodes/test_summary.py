@@ -94,6 +94,8 @@ def test_the_shortest_form_keeps_warnings_and_side_effects(tmp_path: Path) -> No
     changes = [
         "change exclusive removal acl/x\nmark irreversible\ngrants eve: Administrator\nmark removes",
         "change exclusive removal job/all\nmark irreversible\nwith job/other\nmark removes",
+        "change firewall removal rule/1\nmark removes",
+        "change firewall removal rule/2\nmark removes",
         "change bundle file signers\nmark grants-access\nmark changes-access",
         "change ha object vm/100\nmark stops-guest\nmark interrupts",
         "change bridge network interfaces\ndown eth9\nmark interrupts",
@@ -106,6 +108,7 @@ def test_the_shortest_form_keeps_warnings_and_side_effects(tmp_path: Path) -> No
         "warning:",
         "  pve1: watch: ends",
         "removal:",
+        "  pve1: remove rule/1; rule/2",
         "  pve1: remove job/all: the only job; with job/other",
         "  pve1: remove acl/x; grants eve: Administrator",
         "Set:",
