@@ -57,6 +57,8 @@ results=/run/pvegen/all-nodes
 
 {% include 'all_nodes/qdevice.sh' %}
 
+{% include 'all_nodes/detached.sh' %}
+
 {% include 'all_nodes/site.sh' %}
 
 {% include 'all_nodes/plans.sh' %}

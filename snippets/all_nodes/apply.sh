@@ -176,6 +176,7 @@ apply_plans() {
 
 # apply_node NODE: runs its script, and ends the run if that or a new login fails.
 apply_node() {
+    need_shared_login "$1"
     install_script "$1" # after a failure, the temporary copy runs
     # A script makes every removal in its plan, and none without a plan.
     bound_plan=$run_folder/approved.plan
@@ -187,7 +188,7 @@ apply_node() {
     rm -f "$results/$1.receipt"
     begin_join "$1"
     admit_to_qdevice_host "$1"
-    follow_script "$1" apply ${bound_plan:+--plan "$bound_plan"}
+    follow_apply "$1" ${bound_plan:+--plan "$bound_plan"}
     end_join "$1"
     if ! has_finished "$1"; then
         fetch_receipt "$1" apply

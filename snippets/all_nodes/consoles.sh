@@ -13,7 +13,11 @@ find_console_node() {
         # The node's turn comes only after those of the nodes before it.
         if [ -z "$console_node" ] && is_at_console "$judged_node"; then place=console; fi
         save_remaining_plan "$judged_node"
-        if ! unsafe_step=$(is_safe_to_drive "$place" <"$results/$judged_node.remaining"); then
+        reached_address=$(get_reached_address "$judged_node")
+        if [ "$reached_address" = "$judged_node" ] && has_mark keeps-address "$results/$judged_node.plan"; then
+            reached_address=$(get_detected_address "$judged_node")
+        fi
+        if ! unsafe_step=$(is_safe_to_drive "$place" "$reached_address" <"$results/$judged_node.remaining"); then
             console_nodes="$console_nodes $judged_node"
             if [ -z "$console_node" ]; then console_node=$judged_node console_step=$unsafe_step; fi
         elif [ -z "$console_node" ]; then
@@ -27,17 +31,21 @@ is_at_console() {
     [ "$1" = "$here" ] && has_terminal && [ -z "$yes" ]
 }
 
-# is_safe_to_drive console|remote <PLAN: returns whether all changes are of a kind that is safe from that place, and
-# otherwise prints the step of one that is not. A node's script can also demand its own console for any change.
+# is_safe_to_drive console|remote [ADDRESS] <PLAN: returns whether all changes are of a kind that is safe from that
+# place, and otherwise prints the step of one that is not. From elsewhere, a network change is safe only if the node's
+# script says that it keeps that address. The script can also demand its own console for any change.
 is_safe_to_drive() {
-    awk -v place="${1:-remote}" '
+    awk -v place="${1:-remote}" -v address="${2:-}" '
         /^change / {
+            if (step != "" && !is_safe) exit
             step = $2; kind = $3
             is_safe = kind ~ /^(file|directory|unit|object|command|record|removal)$/
             if (step ~ /^(create|join|qdevice)$/ && kind == "cluster") is_safe = 1
             if (place == "console" && kind == "network") is_safe = 1
         }
-        (step != "" && !is_safe) || (place != "console" && $0 == "mark needs-console") { print step; exit 1 }'
+        kind == "network" && $0 == "mark keeps-address " address { is_safe = 1 }
+        place != "console" && $0 == "mark needs-console" { is_safe = 0; exit }
+        END { if (step != "" && !is_safe) { print step; exit 1 } }'
 }
 
 list_waiting_nodes() {

@@ -2,9 +2,9 @@
 # The joining node must log in to a member. Its key is authorized there while descriptor 6 is open, and until no join
 # is under way. Descriptor 5 has the output of that program, which is not a job of this shell and can outlive it.
 {!# $joined_members has NODE=MEMBER for each node that joins. $admits_keys is set unless the description has the
-    nodes' keys. $detached_node is the node whose script runs independently of its login. #!}
+    nodes' keys. #!}
 
-detached_node='' has_new_member='' admitting_member=''
+has_new_member='' admitting_member=''
 # shellcheck disable=SC2016 # for the node's shell
 {
     host_keys_program={{ remote_program("host_keys") }}
@@ -18,31 +18,16 @@ detached_node='' has_new_member='' admitting_member=''
 begin_join() {
     is_word "$1" "$joining_nodes" || return 0
     if [ -n "$admits_keys" ]; then admit_key "$1" "$(get_listed_value "$1" "$joined_members")"; fi
-    detached_node=$1
 }
 
 # end_join NODE: after the node's script has ended, notes a new member. From then on, the cluster's own key logs in.
 end_join() {
-    if [ "$1" = "$detached_node" ] && has_status "$1" 255; then
-        leave_detached_node
-        finish 1 "The login to $1 was lost, but its script goes on. To finish the job, run:" "  $(format_same_command)"
-    fi
-    detached_node=''
     revoke_admitted_key 30
     if ! has_finished "$1" || ! is_word "$1" "$joining_nodes ${is_fresh_site:+$here}"; then return 0; fi
-    # A member announces its address a moment after it has got quorum.
-    for _ in 1 2 3 4 5 6 7 8 9 10; do
-        if [ -n "$(get_member_address "$1")" ]; then break; fi
-        sleep 1
-    done
+    await_member_address "$1"
     has_new_member=yes is_fresh_site=''
     joining_nodes=$(drop_words "$joining_nodes" "$1") outside_nodes=$(drop_words "$outside_nodes" "$1")
     read_membership
-}
-
-# leave_detached_node: lets a running join finish, with its files, although this run ends.
-leave_detached_node() {
-    reached_nodes=$(drop_words "$reached_nodes" "$detached_node")
 }
 
 # admit_key NODE MEMBER: lets root on the node log in to the member.

@@ -128,27 +128,17 @@ run_script() {
     script_options=$script_options$(print_medium_option "$script_node")
     # shellcheck disable=SC2016 # for the node's shell
     script_start='
+        rm -f "$receipt"
         echo "$$" >"$run_folder/pid"
         exec sh "$script" "$@" --receipt "$receipt"'
     if [ "$script_node" = "$detached_node" ]; then
-        # In its own session, and with its output in a file, the script outlives this login.
-        # shellcheck disable=SC2016
-        script_start='
-            true >"$run_folder/output" || exit 1
-            setsid sh "$script" "$@" --receipt "$receipt" >>"$run_folder/output" 2>&1 &
-            pid=$!
-            echo "$pid" >"$run_folder/pid"
-            tail -n +1 -f -s 0.3 --pid "$pid" "$run_folder/output" &
-            wait "$pid"
-            status=$?
-            wait
-            exit "$status"'
+        script_start="job=$run_folder/apply.$detached_runs$detach_program"
     fi
     # shellcheck disable=SC2016,SC2086 # split into words
     start_script "$script_node" '
         receipt=$1
         shift
-        rm -f "$receipt"'"$script_start" "$script_receipt" "$@" $script_options </dev/null 2>&1
+        '"$script_start" "$script_receipt" "$@" $script_options </dev/null 2>&1
 }
 
 {!# The node script gets the administrator's login in PVEGEN_LOGIN, and the time at which the bundle was signed in
@@ -178,9 +168,12 @@ start_script() {
 print_login_for() {
     if [ "$1" = "$here" ]; then return 0; fi
     printf '%s\n' "$own_login"
-    login_server=$(get_member_address "$1")
-    login_server=${login_server:-$(get_described_address "$1")}
-    print_login_connection | awk -v server="$login_server" '{ print "connection", $1, $2, server, $4 }'
+    print_login_connection | awk -v server="$(get_reached_address "$1")" '{ print "connection", $1, $2, server, $4 }'
+}
+
+# get_reached_address NODE: prints the address at which this script logs in to the node, or else the node's name.
+get_reached_address() {
+    get_member_address "$1" | grep . || get_described_address "$1"
 }
 
 # stop_script NODE SIGNAL: interrupts the node's script, if it is running, and waits until it has released its lock.

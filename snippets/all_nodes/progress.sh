@@ -17,6 +17,7 @@ show_progress() {
             "$2:# Subtest: "*) current_step=${tap_line#*: } ;;
             "apply:    # ... $code_announcement"*) continue ;;
             'apply:    # ... '*)
+                if grep -q -s -x -F -e "$tap_line" "$results/$1.shown"; then continue; fi # before a lost login
                 print_progress_line ''
                 print_wrapped "$1: ${tap_line#*... }"
                 ;;

@@ -145,3 +145,7 @@ class Switch:
         (self._cut.discard if plugged else self._cut.add)((node, nic))
         if (node, nic) in self._ports:
             self.ip(f"link set {self._ports[node, nic]} {'up' if plugged else 'down'}")
+
+    def forward(self, node: str, nic: str, *, enabled: bool) -> None:
+        """Sets whether the port of a NIC forwards traffic. The NIC keeps its carrier, as in a wrong VLAN."""
+        self.ip(f"link set {self._ports[node, nic]} {'master sw0' if enabled else 'nomaster'}")

@@ -48,6 +48,7 @@ _SILENT_MARKS = (
     "changes-access",
     "changes-logins",
     "interrupts",
+    "keeps-address",
     "needs-console",
     "needs-reboot",
     "on-trial",

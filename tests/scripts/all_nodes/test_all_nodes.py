@@ -14,7 +14,7 @@ from lab import packages
 from sandbox import Saved, make_once
 from sandbox.base import get_base_root
 
-from scripts.medium import ALL_NODES, ANSWERS, MOUNT, PASSWORD, REPORT, Medium, create_key
+from scripts.medium import ALL_NODES, MOUNT, PASSWORD, REPORT, Medium, create_key
 from scripts.nodes import Nodes, describe_plain_nodes, get_node_address
 from scripts.workstation import SSHWorkstation
 
@@ -218,10 +218,9 @@ def test_the_options_reach_the_node_scripts(nodes: Nodes, tmp_path: Path) -> Non
 
 
 @pytest.mark.weekly
-def test_a_new_bridge_takes_one_visit_to_each_node(nodes: Nodes, tmp_path: Path) -> None:
+def test_one_console_gives_all_members_a_new_bridge(nodes: Nodes, tmp_path: Path) -> None:
     medium = Medium(nodes["pve1"], tmp_path)
     medium.carry(describe(format_table("[[network.bridge]]", name="vmbr1")))
-    [command] = re.findall(r"sh \S+ apply --ask", medium.run(4, f"{ALL_NODES} apply"))
-    assert [node.run("ip link show vmbr1").status == 0 for node in nodes.node.values()] == [True, False]
-    nodes["pve2"].run(command, answers=ANSWERS, timeout=900).check()
-    nodes["pve2"].run("ip link show vmbr1").check()
+    medium.run(0, f"{ALL_NODES} apply")
+    for node in nodes.node.values():
+        node.run("ip link show vmbr1").check()

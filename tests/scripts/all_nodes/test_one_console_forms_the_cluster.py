@@ -60,7 +60,7 @@ def test_the_first_node_forms_the_cluster_and_a_member_adds_a_node(nodes: Nodes,
 
 
 @pytest.mark.weekly
-def test_the_same_command_finishes_after_a_wrong_password_and_a_lost_login(nodes: Nodes, tmp_path: Path) -> None:
+def test_the_same_command_finishes_after_a_wrong_password_despite_a_lost_login(nodes: Nodes, tmp_path: Path) -> None:
     medium = Medium(nodes["pve1"], tmp_path)
     medium.carry(describe(2))
     before_second_prompt = medium.run(1, APPLY, ANSWERS | {"assword": "wrong"}).split("'s password:")[1]
@@ -69,12 +69,9 @@ def test_the_same_command_finishes_after_a_wrong_password_and_a_lost_login(nodes
 
     has_join_lock = "[ -e /etc/pve/priv/pvegen-join ]"
     close_login = "ssh -S /run/pvegen/all-nodes/pve2.socket -O exit pve2"
-    output = medium.run(1, f"(until {has_join_lock}; do sleep 0.05; done; {close_login}) & exec {APPLY}", ANSWERS)
+    output = medium.run(0, f"(until {has_join_lock}; do sleep 0.05; done; {close_login}) & exec {APPLY}", ANSWERS)
     assert "The login to pve2 was lost" in output
-    wait_until(lambda: is_member(nodes["pve2"]), "the join has gone on")
-    nodes["pve2"].run("flock /run/pvegen/lock true").check()
-
-    assert "password" not in medium.run(0, APPLY, ANSWERS)
+    assert is_member(nodes["pve2"])
     wait_until(lambda: list_temporary_keys(nodes["pve1"]) == "", "the temporary key is gone")
 
 

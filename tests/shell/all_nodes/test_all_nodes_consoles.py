@@ -1,4 +1,4 @@
-"""all_nodes.sh changes the network only of its own node, and prepares the consoles of the others."""
+"""all_nodes.sh gives only its own node a new address, and prepares the consoles of the others."""
 
 from __future__ import annotations
 
@@ -10,12 +10,14 @@ import pytest
 from helpers.all_nodes_support import run_all_nodes
 from helpers.messages import has_script_message
 
-NETWORK = "change bridge network interfaces\nmark needs-console\n"
+NETWORK = "change bridge network interfaces\nmark keeps-address 10.9.9.9\n"
+KEPT = "mark keeps-address 10.0.0.2"
 TRIAL = "change firewall object firewall\nmark on-trial\nmark needs-console\n"
 PLANS = {f"pve{number}.plan": NETWORK for number in (1, 2, 3)}
 CONSOLE = """
 here=pve1 yes='' allows_removals='' reviewed_report='' selected_nodes='pve1 pve2 pve3' exposed_nodes=''
 has_terminal() { true; }
+getent() { echo "10.0.0.${2#pve} STREAM $2"; }
 install_script() { echo "copy $1"; }
 has_current_copy() { true; }
 apply_node() { echo "apply $1" | tee "$1.output"; }
@@ -50,11 +52,42 @@ SURVEY = "pve1 sh /root/update.sh /usb"
         ("echo change create cluster office >pve1.plan", "pve1", "pve2 pve3"),
     ],
 )
-def test_the_own_network_is_changed_only_attended_and_in_order(
+def test_the_own_address_is_changed_only_attended_and_in_order(
     tmp_path: Path, setup: str, driven: str, visited: str
 ) -> None:
     commands = f"{CONSOLE}{setup}\nfind_console_node; echo $driven_nodes; echo $console_nodes"
     assert run_all_nodes(tmp_path, commands, PLANS).stdout.splitlines() == [driven, visited]
+
+
+@pytest.mark.parametrize(
+    ("lines", "is_driven"),
+    [
+        ([NETWORK, KEPT], True),
+        (["change bridge file /etc/network/interfaces", NETWORK, KEPT, "change files file motd"], True),
+        ([NETWORK], False),
+        ([NETWORK, "change files file motd"], False),
+        ([NETWORK, f"{KEPT}0"], False),
+        ([NETWORK, f"+{KEPT}"], False),
+        ([NETWORK, KEPT, NETWORK], False),
+        ([NETWORK, KEPT, "mark needs-console"], False),
+        (["change other cluster office", KEPT], False),
+    ],
+)
+@pytest.mark.parametrize(
+    "setup", ["described_addresses=pve2=10.0.0.2", "described_addresses=pve2=", "here=pve2 yes=yes"]
+)
+def test_an_unattended_network_change_must_keep_the_address_of_the_login(
+    tmp_path: Path, setup: str, lines: list[str], is_driven: bool
+) -> None:
+    commands = f"{CONSOLE}{setup}\nselected_nodes=pve2; find_console_node"
+    done = run_all_nodes(tmp_path, f"{commands}; echo $driven_nodes/$console_node", {"pve2.plan": "\n".join(lines)})
+    assert done.stdout == ("pve2/\n" if is_driven else "/pve2\n")
+
+
+def test_a_member_must_keep_its_present_address_rather_than_the_described_one(tmp_path: Path) -> None:
+    commands = "selected_nodes=pve2 described_addresses=pve2=10.0.0.2; get_member_address() { echo 10.0.0.7; }"
+    commands += "; find_console_node; echo $console_node"
+    assert run_all_nodes(tmp_path, CONSOLE + commands, {"pve2.plan": NETWORK + KEPT}).stdout == "pve2\n"
 
 
 def test_the_others_get_their_scripts_first_and_no_command_names_an_old_one(tmp_path: Path) -> None:

@@ -44,7 +44,6 @@ def console(tmp_path: Path) -> Console:
     console.write("/srv/pve2.apply", JOIN)
     console.write("/etc/pve/corosync.conf")
     console.get_path("/etc/pve/nodes").mkdir()
-    console.mock("setsid", 'exec "$@"')
     console.set_members("pve1")
     return console
 
@@ -199,7 +198,7 @@ def test_a_node_that_cannot_join_from_here_is_named_and_the_members_are_applied(
     assert console.list_events("apply") == ["pve1 apply"]
 
 
-def test_a_new_node_that_changes_its_network_is_left_to_its_console(console: Console) -> None:
+def test_a_new_node_that_may_lose_its_address_is_left_to_its_console(console: Console) -> None:
     console.write("/srv/pve2.plan", "changes='change bridge network interfaces'")
     result = console.call("apply", OUTSIDE)
     assert result.status == 4 and "pve2.sh apply --ask" in result.output

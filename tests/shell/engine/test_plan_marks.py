@@ -103,6 +103,7 @@ def test_all_nodes_stops_and_pauses_by_the_marks(tmp_path: Path) -> None:
         print_wrapped() {{ true; }}
         ask_yes() {{ printf 'pause '; }}
         supply_waiting_nodes() {{ true; }}
+        get_reached_address() {{ echo 10.0.0.252; }}
         yes='' exposed_nodes=''
         here=pve3 # the console belongs to neither of the planned nodes
         for number in $(seq {len(CHANGES)}); do

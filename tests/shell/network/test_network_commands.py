@@ -126,10 +126,21 @@ IFUPDOWN2 = {
     ],
     r"""prints plan_network_commands run; change_difference=route network_state=route network_bridges='vmbr0 br9'
     prints ip '2: vmbr0:\n3: br9:\n4: eth9:'
+    prints list_future_addresses ''
     describe_switch_over | sed '1,3d; s/^info .*/info/'""": [
         ("", "info; run; down br9; info"),
         ("plan_from=plan", ""),
         ("activate=reboot network_differs=network", ""),
+    ],
+    r"""prints plan_network_commands; prints new_network 10.0.0.7=10.0.0.1; change_difference='' network_differs=network
+    prints print_restorable_state ''
+    describe_switch_over | sed -n 's/^mark keeps-address //p'""": [
+        ("", "10.0.0.1"),
+        ("prints print_restorable_state 'ip address add 10.9.0.1/24 dev eth9'", "10.0.0.1; 10.9.0.1"),
+        ("prints print_restorable_state 'ip address add 10.9.0.1/24 valid_lft 60 dev eth9'", "10.0.0.1"),
+        ("prints print_restorable_state 'ip address add 10.0.0.7/24 dev vmbr0'", "10.0.0.1"),
+        ("prints new_network 10.0.0.1=10.0.0.1", "10.0.0.1"),
+        ("activate=reboot", ""),
     ],
     """prints within wait; prints print_missing_state 'ip route add default via 10.0.0.254'; ip() { echo "$2"; }
     run_missing file""": [("", "replace; wait; replace; replace")],
