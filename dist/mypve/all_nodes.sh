@@ -1120,7 +1120,7 @@ need_no_clones() {
 # The joining node must log in to a member. Its key is authorized there while descriptor 6 is open, and until no join
 # is under way. Descriptor 5 has the output of that program, which is not a job of this shell and can outlive it.
 
-detached_node='' has_new_member='' admitting_member=''
+has_new_member='' admitting_member=''
 # shellcheck disable=SC2016 # for the node's shell
 {
     host_keys_program='
@@ -1386,31 +1386,16 @@ detached_node='' has_new_member='' admitting_member=''
 begin_join() {
     is_word "$1" "$joining_nodes" || return 0
     if [ -n "$admits_keys" ]; then admit_key "$1" "$(get_listed_value "$1" "$joined_members")"; fi
-    detached_node=$1
 }
 
 # end_join NODE: after the node's script has ended, notes a new member. From then on, the cluster's own key logs in.
 end_join() {
-    if [ "$1" = "$detached_node" ] && has_status "$1" 255; then
-        leave_detached_node
-        finish 1 "The login to $1 was lost, but its script goes on. To finish the job, run:" "  $(format_same_command)"
-    fi
-    detached_node=''
     revoke_admitted_key 30
     if ! has_finished "$1" || ! is_word "$1" "$joining_nodes ${is_fresh_site:+$here}"; then return 0; fi
-    # A member announces its address a moment after it has got quorum.
-    for _ in 1 2 3 4 5 6 7 8 9 10; do
-        if [ -n "$(get_member_address "$1")" ]; then break; fi
-        sleep 1
-    done
+    await_member_address "$1"
     has_new_member=yes is_fresh_site=''
     joining_nodes=$(drop_words "$joining_nodes" "$1") outside_nodes=$(drop_words "$outside_nodes" "$1")
     read_membership
-}
-
-# leave_detached_node: lets a running join finish, with its files, although this run ends.
-leave_detached_node() {
-    reached_nodes=$(drop_words "$reached_nodes" "$detached_node")
 }
 
 # admit_key NODE MEMBER: lets root on the node log in to the member.
@@ -1550,6 +1535,120 @@ exchange_qdevice_keys() {
         if grep -q -s -F -x -e "$key $comment" authorized_keys; then exit; fi
         [ ! -s authorized_keys ] || [ -z "$(tail -c 1 authorized_keys)" ] || echo >>authorized_keys
         printf "%s\n" "$key $comment" >>authorized_keys' sh "$maker_key" "root@$1")" </dev/null >/dev/null
+}
+
+# --- Applying another node. Its script runs detached, because a network change can break the login
+# While it runs, $detached_node is that node. Descriptors 5 and 6 keep the temporary key of its join authorized.
+
+detached_node='' detached_runs=0
+# shellcheck disable=SC2016 # for the node's shell
+detach_program='
+    # For all_nodes.sh: starts $script in its own session, prints its output, and exits with its status. The script outlives
+    # this login. A second call with the same $job starts nothing, and prints the output again from the beginning.
+    if mkdir "$job" 2>/dev/null; then
+        rm -f "$receipt"
+        true >"$job/output" || exit 1
+        # shellcheck disable=SC2016
+        setsid sh -c '\''
+            run_folder=$1 job=$2
+            shift 2
+            sh "$@" &
+            echo "$!" >"$run_folder/pid"
+            wait "$!"
+            echo "$?" >"$job/status"
+        '\'' sh "$run_folder" "$job" "$script" "$@" --receipt "$receipt" >>"$job/output" 2>&1 &
+        echo "$!" >"$job/pid"
+    fi
+    if [ -s "$job/pid" ]; then tail -n +1 -f -s 0.3 --pid "$(cat "$job/pid")" "$job/output"; fi
+    if [ -s "$job/status" ]; then exit "$(cat "$job/status")"; fi
+    echo "The script has left no result. The node may have restarted, or its /run may be full. See /var/log/pvegen there."
+    exit 137
+'
+
+# follow_apply NODE [OPTION...]: applies the node's script, and follows it to its end, also after a lost login.
+follow_apply() {
+    followed_node=$1
+    shift
+    # This node's script has no login to lose, and may ask on the terminal.
+    if [ "$followed_node" != "$here" ]; then detached_node=$followed_node detached_runs=$((detached_runs + 1)); fi
+    follow_script "$followed_node" apply "$@"
+    for _ in 1 2 3 4 5; do
+        has_lost_login || break
+        print_wrapped "The login to $followed_node was lost, but its script goes on." \
+            'If a new network does not work, the old one is restored after three minutes.'
+        restore_login "$followed_node" || break
+        cat "$results/$followed_node.output" >>"$results/$followed_node.shown"
+        follow_script "$followed_node" apply "$@"
+    done
+    rm -f "$results/$followed_node.shown"
+    if has_lost_login; then stop_without_result "$followed_node"; fi
+    detached_node=''
+    if is_word "$followed_node" "$outside_nodes"; then return 0; fi
+    if with_results plan "$followed_node" has_mark keeps-address; then await_member_address "$followed_node"; fi
+}
+
+has_lost_login() {
+    [ -n "$detached_node" ] && has_status "$detached_node" 255
+}
+
+# stop_without_result NODE
+stop_without_result() {
+    leave_detached_node
+    finish 1 "Stopped at $1: the login was lost, so its result is unknown: $(print_last_error)" \
+        "Check that node at its console; its logs are in /var/log/pvegen. To finish the job, run here:" \
+        "  $(format_same_command)"
+}
+
+# leave_detached_node: lets the running script finish, with its files, although this run ends.
+leave_detached_node() {
+    reached_nodes=$(drop_words "$reached_nodes" "$detached_node")
+}
+
+# need_shared_login NODE: this node's own network change may have broken the shared login of a node that has yet to join.
+need_shared_login() {
+    is_word "$1" "$outside_nodes" || return 0
+    restore_login "$1" || fail_on_node "$1" "the login was lost: $(print_last_error)"
+}
+
+# restore_login NODE: waits until commands can run there again, or fails with ssh's message in $results/error. A new
+# network has 180 seconds for its test, and systemd gives the revert another 300 (write_units in the node's script).
+restore_login() {
+    wait_for 600 "Waiting up to 10 minutes for $1 ..." does_sshd_answer "$1" || return 1
+    is_login_rejected || return 0
+    if ! is_word "$1" "$outside_nodes" || ! has_terminal; then return 1; fi
+    print_wrapped "$1 answers again, and needs root's password for a new login."
+    # sshd drops a login whose prompt has waited for two minutes (LoginGraceTime), and the administrator may be away.
+    reopen_shared_login "$1" || reopen_shared_login "$1"
+}
+
+# does_sshd_answer NODE: a rejected login counts, because repeating it could get this node banned. Another host key does
+# not: without a terminal's answer, ssh accepts only the key that it knows.
+does_sshd_answer() {
+    if on_node "$1" true </dev/null >/dev/null 2>"$results/error"; then
+        true >"$results/error"
+    else
+        is_login_rejected
+    fi
+}
+
+# is_login_rejected: the message is from userauth in OpenSSH's sshconnect2.c.
+is_login_rejected() {
+    grep -q -F -e 'Permission denied (' "$results/error"
+}
+
+# reopen_shared_login NODE: lets ssh ask for the password, but not about a host key.
+reopen_shared_login() {
+    rm -f "$results/$1.socket"
+    run_outside_ssh "$1" true -M -o ControlPersist=3600 -o BatchMode=no -o StrictHostKeyChecking=yes \
+        </dev/null >/dev/null 2>/dev/tty 5<&- 6>&- 7>&-
+}
+
+# await_member_address NODE: a member announces its address a moment after it has got quorum.
+await_member_address() {
+    for _ in 1 2 3 4 5 6 7 8 9 10; do
+        if [ -n "$(get_member_address "$1")" ]; then break; fi
+        sleep 1
+    done
 }
 
 # --- The bundle of another site, whose cluster and nodes have the same names
@@ -1818,7 +1917,11 @@ find_console_node() {
         # The node's turn comes only after those of the nodes before it.
         if [ -z "$console_node" ] && is_at_console "$judged_node"; then place=console; fi
         save_remaining_plan "$judged_node"
-        if ! unsafe_step=$(is_safe_to_drive "$place" <"$results/$judged_node.remaining"); then
+        reached_address=$(get_reached_address "$judged_node")
+        if [ "$reached_address" = "$judged_node" ] && has_mark keeps-address "$results/$judged_node.plan"; then
+            reached_address=$(get_detected_address "$judged_node")
+        fi
+        if ! unsafe_step=$(is_safe_to_drive "$place" "$reached_address" <"$results/$judged_node.remaining"); then
             console_nodes="$console_nodes $judged_node"
             if [ -z "$console_node" ]; then console_node=$judged_node console_step=$unsafe_step; fi
         elif [ -z "$console_node" ]; then
@@ -1832,17 +1935,21 @@ is_at_console() {
     [ "$1" = "$here" ] && has_terminal && [ -z "$yes" ]
 }
 
-# is_safe_to_drive console|remote <PLAN: returns whether all changes are of a kind that is safe from that place, and
-# otherwise prints the step of one that is not. A node's script can also demand its own console for any change.
+# is_safe_to_drive console|remote [ADDRESS] <PLAN: returns whether all changes are of a kind that is safe from that
+# place, and otherwise prints the step of one that is not. From elsewhere, a network change is safe only if the node's
+# script says that it keeps that address. The script can also demand its own console for any change.
 is_safe_to_drive() {
-    awk -v place="${1:-remote}" '
+    awk -v place="${1:-remote}" -v address="${2:-}" '
         /^change / {
+            if (step != "" && !is_safe) exit
             step = $2; kind = $3
             is_safe = kind ~ /^(file|directory|unit|object|command|record|removal)$/
             if (step ~ /^(create|join|qdevice)$/ && kind == "cluster") is_safe = 1
             if (place == "console" && kind == "network") is_safe = 1
         }
-        (step != "" && !is_safe) || (place != "console" && $0 == "mark needs-console") { print step; exit 1 }'
+        kind == "network" && $0 == "mark keeps-address " address { is_safe = 1 }
+        place != "console" && $0 == "mark needs-console" { is_safe = 0; exit }
+        END { if (step != "" && !is_safe) { print step; exit 1 } }'
 }
 
 list_waiting_nodes() {
@@ -2155,6 +2262,7 @@ apply_plans() {
 
 # apply_node NODE: runs its script, and ends the run if that or a new login fails.
 apply_node() {
+    need_shared_login "$1"
     install_script "$1" # after a failure, the temporary copy runs
     # A script makes every removal in its plan, and none without a plan.
     bound_plan=$run_folder/approved.plan
@@ -2166,7 +2274,7 @@ apply_node() {
     rm -f "$results/$1.receipt"
     begin_join "$1"
     admit_to_qdevice_host "$1"
-    follow_script "$1" apply ${bound_plan:+--plan "$bound_plan"}
+    follow_apply "$1" ${bound_plan:+--plan "$bound_plan"}
     end_join "$1"
     if ! has_finished "$1"; then
         fetch_receipt "$1" apply
@@ -3407,27 +3515,17 @@ run_script() {
     script_options=$script_options$(print_medium_option "$script_node")
     # shellcheck disable=SC2016 # for the node's shell
     script_start='
+        rm -f "$receipt"
         echo "$$" >"$run_folder/pid"
         exec sh "$script" "$@" --receipt "$receipt"'
     if [ "$script_node" = "$detached_node" ]; then
-        # In its own session, and with its output in a file, the script outlives this login.
-        # shellcheck disable=SC2016
-        script_start='
-            true >"$run_folder/output" || exit 1
-            setsid sh "$script" "$@" --receipt "$receipt" >>"$run_folder/output" 2>&1 &
-            pid=$!
-            echo "$pid" >"$run_folder/pid"
-            tail -n +1 -f -s 0.3 --pid "$pid" "$run_folder/output" &
-            wait "$pid"
-            status=$?
-            wait
-            exit "$status"'
+        script_start="job=$run_folder/apply.$detached_runs$detach_program"
     fi
     # shellcheck disable=SC2016,SC2086 # split into words
     start_script "$script_node" '
         receipt=$1
         shift
-        rm -f "$receipt"'"$script_start" "$script_receipt" "$@" $script_options </dev/null 2>&1
+        '"$script_start" "$script_receipt" "$@" $script_options </dev/null 2>&1
 }
 
 # start_script NODE PROGRAM ARGUMENT...: runs a program that starts $script, and stores its status for has_status. It
@@ -3454,9 +3552,12 @@ start_script() {
 print_login_for() {
     if [ "$1" = "$here" ]; then return 0; fi
     printf '%s\n' "$own_login"
-    login_server=$(get_member_address "$1")
-    login_server=${login_server:-$(get_described_address "$1")}
-    print_login_connection | awk -v server="$login_server" '{ print "connection", $1, $2, server, $4 }'
+    print_login_connection | awk -v server="$(get_reached_address "$1")" '{ print "connection", $1, $2, server, $4 }'
+}
+
+# get_reached_address NODE: prints the address at which this script logs in to the node, or else the node's name.
+get_reached_address() {
+    get_member_address "$1" | grep . || get_described_address "$1"
 }
 
 # stop_script NODE SIGNAL: interrupts the node's script, if it is running, and waits until it has released its lock.
@@ -3534,6 +3635,7 @@ show_progress() {
             "$2:# Subtest: "*) current_step=${tap_line#*: } ;;
             "apply:    # ... $code_announcement"*) continue ;;
             'apply:    # ... '*)
+                if grep -q -s -x -F -e "$tap_line" "$results/$1.shown"; then continue; fi # before a lost login
                 print_progress_line ''
                 print_wrapped "$1: ${tap_line#*... }"
                 ;;
@@ -3986,7 +4088,7 @@ function read_mark(mark) {
 # Returns whether a section, a notice or the question stands for the mark.
 function is_silent(mark) {
     if (mark ~ /^(removes|irreversible|changes-access|interrupts|needs-reboot)$/) return 1
-    return mark ~ /^(unknown|changes-logins|can-lock-out|needs-console|on-trial)$/
+    return mark ~ /^(unknown|changes-logins|can-lock-out|keeps-address|needs-console|on-trial)$/
 }
 
 function add_remark(mark) {
@@ -4830,6 +4932,11 @@ is_up() {
 # get_member_address NODE: prints the address that the member has announced, or nothing.
 get_member_address() {
     read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
+}
+
+# get_detected_address NODE: prints the address under which Proxmox VE knows a node (remote_node_ip in PVE::Cluster).
+get_detected_address() {
+    get_member_address "$1" | grep . || getent ahosts "$1" | awk '$1 !~ /^(127[.]|::1$)/ { print $1; exit }'
 }
 
 # limit_disk_query COMMAND...: runs the command for at most 30 seconds. A process that a dead disk blocks holds neither

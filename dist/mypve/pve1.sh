@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='51b8e23d9397c13dfebafebe2f37681d6ee1e04282050bedb92cce66a65dfae6'
+digest='13064175e67e0cb15ff644defa6eef01c0fb2eeb00a57e86550531efb06e6c88'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -7867,7 +7867,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 89decd2e45f6573089f819bc73cb41b8a12513a566167563457f860426d475d8
+# RUNTIME 0.16.0 etcnet adf8dc572b6e3f1f827a49e80da2aa2ee2e8e68217af08610b88bcc566e7a9c2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12331,13 +12331,13 @@ function can_lock_out() {
     if (Kind == "record") return 0
     if (Kind == "removal") return Object ~ /^(account|root-key|run)\//
     if (Kind == "cluster") return Step != "qdevice"
-    if (needs_console() || index(" " HostSteps " ", " " Step " ")) return 1
-    return Step ~ /^(site-.*|certificate|linux-groups|root-login|ssh|web)$/
+    if (needs_console() || Kind == "network" || index(" " HostSteps " ", " " Step " ")) return 1
+    return Step ~ /^(site-.*|bridge|certificate|linux-groups|root-login|ssh|web)$/
 }
 
-# A change of the network can cut off the other nodes, and their logins must not confirm a trial.
+# Nothing reverts the activation of SDN, and the logins of other nodes must not confirm a trial.
 function needs_console() {
-    return Kind == "network" || Step ~ /^(bridge|sdn-running)$/ || ("mark on-trial" in HasLine)
+    return ("activate reboot" in HasLine) || Step == "sdn-running" || ("mark on-trial" in HasLine)
 }
 '
 
@@ -15192,7 +15192,7 @@ function read_mark(mark) {
 # Returns whether a section, a notice or the question stands for the mark.
 function is_silent(mark) {
     if (mark ~ /^(removes|irreversible|changes-access|interrupts|needs-reboot)$/) return 1
-    return mark ~ /^(unknown|changes-logins|can-lock-out|needs-console|on-trial)$/
+    return mark ~ /^(unknown|changes-logins|can-lock-out|keeps-address|needs-console|on-trial)$/
 }
 
 function add_remark(mark) {
@@ -21297,6 +21297,10 @@ describe_switch_over() {
     # If the files differ, their diffs are the reason for the change.
     if ! is_word network "$network_differs"; then printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'; fi
     if [ "$activate" = reboot ]; then return 0; fi
+    # The test of the new network requires these addresses. It requires no lease, which may change.
+    for kept_address in $(list_future_addresses "$(print_restorable_state | grep -v -e ' valid_lft ')"); do
+        echo "mark keeps-address ${kept_address%/*}"
+    done
     # Other interfaces' routes to the same networks are added again last, so that they keep their lower priority.
     print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route del /'
     plan_network_commands
@@ -22615,16 +22619,21 @@ predict_network() {
     # shellcheck disable=SC2034 # only some chapters read it
     is_network_reloaded=yes
     case $network_lacks in *'ip address '*) ;; *) return 0 ;; esac
-    future_addresses=$({
-        new_network addresses | sed 's/^/leaving /; s/=.*//'
+    future_addresses=$(list_future_addresses "$(print_running_state)")
+}
+
+# list_future_addresses STATE-LINES: prints the described addresses, and those of the lines that are not replaced.
+list_future_addresses() {
+    {
         printf '%s\n' "$network_state"
-        print_running_state
+        new_network addresses | sed 's/^/leaving /; s/=.*//'
+        printf '%s\n' "$1"
     } | awk '
         $1 == "leaving" { is_leaving[$2] }
         # The line is "ip address add ADDRESS[/PREFIX] ...".
         $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
             printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
-        }')
+        }'
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text

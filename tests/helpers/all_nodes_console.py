@@ -83,6 +83,7 @@ class Console(ShellRunner):
         self.mock("ssh", _SSH)
         self.mock("uname", "echo pve1")
         self.mock("stty")
+        self.mock("tty", "echo not a tty; exit 1")
         self.mock("setsid", 'exec "$@"')
         self.mock("df", "echo Avail; echo ' 256'")
         self.mock("pgrep", "exit 1")

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='51b8e23d9397c13dfebafebe2f37681d6ee1e04282050bedb92cce66a65dfae6'
+digest='13064175e67e0cb15ff644defa6eef01c0fb2eeb00a57e86550531efb06e6c88'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

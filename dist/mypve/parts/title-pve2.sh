@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c94679cf77cb31cb25db2a110fe9e73f3752b48a8fd51bce9322783d4d99c9c1'
+digest='76fefbfc0762cd9af42bbb170a40df1ba2f9f9b3165b4a947275cedcae0a8c65'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -98,7 +98,7 @@ function read_mark(mark) {
 # Returns whether a section, a notice or the question stands for the mark.
 function is_silent(mark) {
     if (mark ~ /^(removes|irreversible|changes-access|interrupts|needs-reboot)$/) return 1
-    return mark ~ /^(unknown|changes-logins|can-lock-out|needs-console|on-trial)$/
+    return mark ~ /^(unknown|changes-logins|can-lock-out|keeps-address|needs-console|on-trial)$/
 }
 
 function add_remark(mark) {

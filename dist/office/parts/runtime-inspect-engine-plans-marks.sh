@@ -116,13 +116,13 @@ function can_lock_out() {
     if (Kind == "record") return 0
     if (Kind == "removal") return Object ~ /^(account|root-key|run)\//
     if (Kind == "cluster") return Step != "qdevice"
-    if (needs_console() || index(" " HostSteps " ", " " Step " ")) return 1
-    return Step ~ /^(site-.*|certificate|linux-groups|root-login|ssh|web)$/
+    if (needs_console() || Kind == "network" || index(" " HostSteps " ", " " Step " ")) return 1
+    return Step ~ /^(site-.*|bridge|certificate|linux-groups|root-login|ssh|web)$/
 }
 
-# A change of the network can cut off the other nodes, and their logins must not confirm a trial.
+# Nothing reverts the activation of SDN, and the logins of other nodes must not confirm a trial.
 function needs_console() {
-    return Kind == "network" || Step ~ /^(bridge|sdn-running)$/ || ("mark on-trial" in HasLine)
+    return ("activate reboot" in HasLine) || Step == "sdn-running" || ("mark on-trial" in HasLine)
 }
 '
 

@@ -15,6 +15,10 @@ describe_switch_over() {
     # If the files differ, their diffs are the reason for the change.
     if ! is_word network "$network_differs"; then printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'; fi
     if [ "$activate" = reboot ]; then return 0; fi
+    # The test of the new network requires these addresses. It requires no lease, which may change.
+    for kept_address in $(list_future_addresses "$(print_restorable_state | grep -v -e ' valid_lft ')"); do
+        echo "mark keeps-address ${kept_address%/*}"
+    done
     # Other interfaces' routes to the same networks are added again last, so that they keep their lower priority.
     print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route del /'
     plan_network_commands

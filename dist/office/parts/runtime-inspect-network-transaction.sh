@@ -66,16 +66,21 @@ predict_network() {
     # shellcheck disable=SC2034 # only some chapters read it
     is_network_reloaded=yes
     case $network_lacks in *'ip address '*) ;; *) return 0 ;; esac
-    future_addresses=$({
-        new_network addresses | sed 's/^/leaving /; s/=.*//'
+    future_addresses=$(list_future_addresses "$(print_running_state)")
+}
+
+# list_future_addresses STATE-LINES: prints the described addresses, and those of the lines that are not replaced.
+list_future_addresses() {
+    {
         printf '%s\n' "$network_state"
-        print_running_state
+        new_network addresses | sed 's/^/leaving /; s/=.*//'
+        printf '%s\n' "$1"
     } | awk '
         $1 == "leaving" { is_leaving[$2] }
         # The line is "ip address add ADDRESS[/PREFIX] ...".
         $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
             printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
-        }')
+        }'
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text

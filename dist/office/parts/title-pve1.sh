@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5be5ad804ac89836ef7bb8504600d9838322d0f78555879bea8590c6c87448ff'
+digest='8d572931865d5f60b51c9024aae11f542425fd7954b72d65b65908080882ec2d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

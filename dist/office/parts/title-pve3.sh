@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f951b5d85cfb90027fd4d8a0997d1de4afa45701d81fea2656d76c00818959ae'
+digest='e8498e37323bea34d30b2d4e62ad1d871ed0efe916513ee53372c0a9bbc4d95f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
