@@ -2019,13 +2019,14 @@ list_console_commands() {
 PVEGEN_TERMINAL=$(tty)
 export PVEGEN_TERMINAL
 
-# save_remaining_plan NODE: writes NODE.remaining, which is its plan without a trial that this node makes for it.
+# save_remaining_plan NODE: writes NODE.remaining, which is its plan without a trial that another node makes for it.
 save_remaining_plan() {
     covering_plan=/dev/null
-    if can_make_trial_for "$1"; then
-        covering_plan=$results/$here.plan
+    if [ "$1" != "$first_node" ] && with_results plan "$first_node" has_mark on-trial; then
         # The first node changes the files of all members. Its lines can differ, because it also removes rules.
-        if [ "$here" = "$first_node" ]; then covering_plan=$results/$1.plan; fi
+        covering_plan=$results/$1.plan
+    elif can_make_trial_for "$1"; then
+        covering_plan=$results/$here.plan
     fi
     drop_known_trial "$results/$1.plan" "$covering_plan" >"$results/$1.remaining" ||
         fail_on_node "$1" 'its plan cannot be read.'

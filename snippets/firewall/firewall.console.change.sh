@@ -44,7 +44,7 @@ test_member_logins() {
     for member_login in $member_logins; do
         extend_firewall_trial || return 1
         member_messages=$(run_node_login "$member_login" 2>&1 | tr -d '\r')
-        if printf '%s\n' "$member_messages" | grep -q -e 'pvegen-login$'; then continue; fi
+        if printf '%s\n' "$member_messages" 2>/dev/null | grep -q -e 'pvegen-login$'; then continue; fi
         member_fault="$(describe_node_login "$member_login"): $(printf '%s\n' "$member_messages" | print_ssh_error)"
         run_output={{ m("firewall.login_lost", fault=v("$member_fault")) }}
         return 1

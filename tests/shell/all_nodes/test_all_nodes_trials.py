@@ -24,6 +24,7 @@ def format_trial(*lines: str) -> str:
 
 
 PLANS = {"pve1.plan": format_trial(RULE), "pve2.plan": format_trial(RULE), "pve3.plan": ""}
+UNSELECTED_FIRST = {"pve1.plan": "", "pve3.plan": format_trial(RULE)}
 
 
 @pytest.mark.parametrize(
@@ -39,6 +40,7 @@ PLANS = {"pve1.plan": format_trial(RULE), "pve2.plan": format_trial(RULE), "pve3
         ("here=pve2 only=firewall", {}, ""),
         ("here=pve2", {"pve1.plan": format_trial(RULE, OTHER_RULE)}, ""),
         ("here=pve3", {}, ""),
+        ("here=pve2 only=firewall selected_nodes='pve2 pve3'", UNSELECTED_FIRST, "pve2 pve3"),
     ],
 )
 def test_a_trial_needs_no_other_console_if_this_node_makes_it(
@@ -46,6 +48,11 @@ def test_a_trial_needs_no_other_console_if_this_node_makes_it(
 ) -> None:
     done = run_all_nodes(tmp_path, f"{CONSOLE}{setup}\nfind_console_node; echo $driven_nodes", PLANS | plans)
     assert (done.stdout, done.stderr) == (f"{driven}\n", "")
+
+
+def test_only_the_first_node_is_named_for_a_trial_that_it_makes_for_another(tmp_path: Path) -> None:
+    done = run_all_nodes(tmp_path, f"{CONSOLE}here=pve3; find_console_node; echo $console_nodes", PLANS)
+    assert done.stdout == "pve1\n"
 
 
 @pytest.mark.parametrize(
