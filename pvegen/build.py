@@ -288,7 +288,7 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
 def _print_build_summary(place: Path, view: View, dropped: list[DroppedObject], stream: TextIO | None) -> None:
     """Prints what was built for a cluster, the next step, and the objects that its description no longer has."""
     print(_format("made" if len(view.nodes) > 1 else "made_local", path=place, count=len(view.nodes)), file=stream)
-    print(_format("next", runbook=place / "RUNBOOK.md"), file=stream)
+    print(_format("next"), file=stream)
     if dropped:
         from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from pvegen.bundle import make_bundle_error
 from pvegen.bundle.change_runbook import RUNBOOK_FILES, read_change_runbook
 from pvegen.bundle.commit import format_commit_line
-from pvegen.bundle.start import render_change_start, render_start_here
+from pvegen.bundle.start import render_start_here
 from pvegen.output import collapsed, lock, uncommitted
 from pvegen.output.folder import find_manifest, read_built_file
 from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_folder_manifest
@@ -50,7 +50,7 @@ def create_bundle_from_folder(folder: Path, runbook: Path | None = None) -> Bund
         files |= read_change_runbook(runbook, manifest)
     if commit_line := format_commit_line(manifest, folder):
         files[COMMIT] = commit_line
-    files[START] = (render_change_start(manifest) if runbook else render_start_here(manifest)).encode()
+    files[START] = render_start_here(manifest, is_change=bool(runbook)).encode()
     return Bundle(manifest.cluster, sort_bundle_files(files | {SUMS: compute_sha256sums(files)}))
 
 

@@ -13,8 +13,9 @@ import click
 from pvegen.bundle import archive, file, format_bundle_message, make_bundle_error
 from pvegen.bundle.commit import find_commit
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder, read_manifest
-from pvegen.bundle.iso import pack_iso
+from pvegen.bundle.iso import is_iso_image, pack_iso
 from pvegen.bundle.next_steps import format_next_steps
+from pvegen.bundle.page import get_page_path, render_page
 from pvegen.bundle.sealed import get_sealed_name
 from pvegen.bundle.signers import create_signature_files, list_signers
 from pvegen.commands import options
@@ -61,7 +62,7 @@ class _BundleFile(NamedTuple):
 def command(**given: Any) -> int:
     """Pack a built folder into one file for air-gapped nodes.
 
-    FOLDER defaults to the only cluster in dist/.
+    FOLDER defaults to the only cluster in dist/. Beside the file, it writes the page to print for the visit.
     """
     return write_bundles(**given)
 
@@ -111,12 +112,14 @@ def write_bundles(
         print(format_message("seal", "written", path=sealed_path))
     for bundle, path, data, signature in outputs:
         file.write_atomically(path, data)
+        if not is_iso_image(data):
+            file.write_atomically(get_page_path(path), render_page(bundle, path, data).encode())
         digest = hashlib.sha256(data).hexdigest()
         print(format_bundle_message("made", path=path, count=len(bundle.files), digest=digest))
         if signature:
             write_signature(bundle, path, data, signature)
         elif not list_signers(bundle):  # otherwise the nodes need the signature, and `sign` prints these steps
-            print(format_next_steps(bundle, path.name, data))
+            print(format_next_steps(bundle, path, data))
     if not key:
         print(format_bundle_message("sign_next", path=" ".join(str(output.path) for output in outputs)))
     if seals:

@@ -53,7 +53,7 @@ def write_signature(bundle: Bundle, path: Path, data: bytes, signed: bytes) -> N
     print(format_bundle_message("verify_on_workstation", path=_quote_for_local_shell(path), key="KEY.pub"))
     print(format_bundle_message("on_a_node", namespace=signature.NAMESPACE))
     print(f"  {format_node_verify_command(shlex.quote(path.name), signer)}")
-    print(format_next_steps(bundle, path.name, data))
+    print(format_next_steps(bundle, path, data))
 
 
 def _quote_for_local_shell(path: Path) -> str:

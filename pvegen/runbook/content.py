@@ -89,7 +89,7 @@ def build_runbook_values(
         "nodes": nodes,
         "networks": networks,
         "tiles": draw_cluster_diagram(nodes, networks),
-        "keys": _list_ssh_key_setup_tasks(view, order, by_node),
+        "keys": list_ssh_key_setup_tasks(view, order, by_node),
         "needs": _list_prerequisites(view, target),
         "described_packages": list_packages_to_install(scripts),
         "has_medium": can_use_medium(view, target),
@@ -199,7 +199,7 @@ def _get_member_fingerprint(script: Script) -> str:
     return str(next(step.values["fingerprint"] for step in script.steps if step.name == "join") or "")
 
 
-def _list_ssh_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[str, Script]) -> list[Task]:
+def list_ssh_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[str, Script]) -> list[Task]:
     """Return the commands that create and print each node's SSH keys, if the description lacks any of them."""
     steps = [step for script in by_node.values() for step in script.steps if step.name == "trust"]
     if view.description.ssh.trust != "keys" or not any(step.values["missing"] for step in steps):

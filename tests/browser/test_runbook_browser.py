@@ -15,6 +15,7 @@ from helpers.runbook_browser_support import (
     FIND_LOW_CONTRAST,
     FIND_OVERFLOW,
     WIDTHS,
+    count_pdf_pages,
 )
 from helpers.runbook_support import build_runbook
 
@@ -238,13 +239,9 @@ def test_the_checklist_fits_on_two_printed_pages(browser: Browser, tmp_path: Pat
         build_runbook(workstation.load_view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8"
     )
     browser.open(path)
-    total_pages = _count_pages(browser.print_to_pdf())
+    total_pages = count_pdf_pages(browser.print_to_pdf())
     browser.evaluate("document.querySelectorAll('h2.new-page, h2.new-page ~ *').forEach(one => one.remove())")
-    assert _count_pages(browser.print_to_pdf()) <= 2 < total_pages
-
-
-def _count_pages(pdf: bytes) -> int:
-    return pdf.count(b"/Type /Page\n") + pdf.count(b"/Type /Page ")
+    assert count_pdf_pages(browser.print_to_pdf()) <= 2 < total_pages
 
 
 def test_no_word_is_broken_in_the_middle(browser: Browser, files: dict[str, Path], tmp_path: Path) -> None:
@@ -263,7 +260,7 @@ def test_no_word_is_broken_in_the_middle(browser: Browser, files: dict[str, Path
 def test_the_runbook_prints_as_a_pdf_of_at_least_three_pages(page: tuple[str, Browser]) -> None:
     _, browser = page
     pdf = browser.print_to_pdf()
-    assert pdf.startswith(b"%PDF-") and _count_pages(pdf) >= 3
+    assert pdf.startswith(b"%PDF-") and count_pdf_pages(pdf) >= 3
 
 
 def test_the_layout_checks_detect_each_fault(browser: Browser, tmp_path: Path) -> None:

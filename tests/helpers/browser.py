@@ -118,10 +118,10 @@ class Browser:
         assert "exceptionDetails" not in done, done["exceptionDetails"]
         return done["result"].get("value")
 
-    def print_to_pdf(self) -> bytes:
-        """Returns the page as an A4 PDF."""
+    def print_to_pdf(self, width: float = 8.27, height: float = 11.69) -> bytes:
+        """Returns the page as a PDF of this size in inches, by default A4."""
         done = self.call(
-            "Page.printToPDF", printBackground=False, preferCSSPageSize=True, paperWidth=8.27, paperHeight=11.69
+            "Page.printToPDF", printBackground=False, preferCSSPageSize=True, paperWidth=width, paperHeight=height
         )
         return base64.b64decode(done["data"])
 

@@ -38,3 +38,7 @@ FIND_LOW_CONTRAST = """(() => {
   }
   return {found: [...found].slice(0, 20), looked, paper: light(behind(document.body))};
 })()"""
+
+
+def count_pdf_pages(pdf: bytes) -> int:
+    return pdf.count(b"/Type /Page\n") + pdf.count(b"/Type /Page ")

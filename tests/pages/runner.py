@@ -12,6 +12,7 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Protocol
 
+from helpers.setup_page import list_page_commands
 from helpers.terminal import Terminal
 from sandbox import Sandbox
 from scripts.nodes import ANSWERS, Nodes, get_node_address
@@ -231,8 +232,15 @@ class PageRunner:
                 if what == "carry":
                     folder = MEDIUM if ".tar" in name else "."
                     host.put(f"{folder}/{Path(name).name}", self.workstation.get(name))
+                    if name.endswith(".tar"):
+                        self._take_printed_page(name)
                 else:
                     self.workstation.put(Path(name).name, host.get(name))
+
+    def _take_printed_page(self, archive: str) -> None:
+        """Notes the commands of the archive's page, so that they are typed with the current checksum."""
+        page = self.workstation.get(f"{archive}.html").decode()
+        self._printed |= {mask_values(command): command for _, command in list_page_commands(page)}
 
 
 def compare(path: Path, now: str, renew: bool, how: str) -> None:

@@ -5,11 +5,9 @@ from __future__ import annotations
 import hashlib
 import io
 import random
-import re
 import shutil
 import sys
 import tarfile
-import tomllib
 from collections.abc import Callable
 from pathlib import Path
 
@@ -115,7 +113,7 @@ def test_the_output_option_accepts_a_folder_or_a_file_name(
     monkeypatch.chdir(tmp_path)
     Path(there).mkdir(exist_ok=True)
     assert run(["bundle", str(build_folder), "-o", output]) == 0
-    assert [path.as_posix() for path in Path().rglob("*") if path.is_file()] == made
+    assert sorted(path.as_posix() for path in Path().rglob("*") if path.is_file()) == [*made, f"{made[0]}.html"]
     assert run(["verify-bundle", made[0], "--no-signature"]) == 0
 
 
@@ -126,7 +124,8 @@ def test_an_image_gets_the_same_name_as_its_bundle(
     monkeypatch.chdir(tmp_path)
     for name in ("a.tar", "b.iso"):
         assert run(["bundle", str(build_folder), "--iso", "-o", name]) == 0
-    assert sorted(path.name for path in tmp_path.iterdir()) == ["a.iso", "a.tar", "b.iso", "b.tar"]
+    names = sorted(path.name for path in tmp_path.iterdir())
+    assert names == ["a.iso", "a.tar", "a.tar.html", "b.iso", "b.tar", "b.tar.html"]
     assert iso.is_iso_image((tmp_path / "b.iso").read_bytes()) and not iso.is_iso_image(
         (tmp_path / "b.tar").read_bytes()
     )
@@ -156,21 +155,12 @@ def test_a_bundle_does_not_depend_on_the_current_time(
     assert iso.pack_iso(create_bundle_from_folder(build_folder)) == image
 
 
-@pytest.mark.not_quick
-def test_the_start_page_names_only_the_scripts_that_the_build_has(tar: bytes) -> None:
-    manifest = read_manifest("small.tar", _unpack(tar).files)
-    text = render_start_here(manifest)
-    assert "sh all_nodes.sh apply" in text and "pvegen-bundle" not in text
-    assert "--ask" in text and "sh all_nodes.sh update --all\n" in text
-    assert "update --all" not in render_start_here(manifest._replace(runbook={}))
-
-
-def test_the_start_page_names_the_described_packages_before_its_first_command(tar: bytes) -> None:
+def test_the_start_page_names_the_described_packages(tar: bytes) -> None:
     manifest = read_manifest("small.tar", _unpack(tar).files)
     assert manifest.stated and not has_command_message(render_start_here(manifest), "bundle", "start_packages")
     nodes = [node | {"packages": {"install": ["nut"]}} for node in manifest.stated["node"]]
     stated = manifest.stated | {"packages": {"install": ["corosync-qdevice"]}, "node": nodes}
-    opening = " ".join(render_start_here(manifest._replace(stated=stated)).partition("mount ")[0].split())
+    opening = " ".join(render_start_here(manifest._replace(stated=stated)).split())
     assert has_command_message(opening, "bundle", "start_packages", names="corosync-qdevice, nut")
 
 
@@ -353,35 +343,9 @@ def test_a_missing_pycdlib_is_reported_with_the_install_command(
 
 
 @pytest.mark.not_quick
-def test_the_start_page_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
-    """It lists all of them in the same order, including the one for the firewall, and names the secrets."""
-    company = workstation.load_view(workstation.ROOT / "examples" / "company.toml")
-    build.build_clusters([company], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
-    files = create_bundle_from_folder(tmp_path / "company").files
-    ticked = files["RUNBOOK.md"].decode().partition("## Procedure")[2].partition("## Checksums")[0]
-    wanted = re.findall(r"^- \[ \] [^`\n]*`(sh pve[^`]+)`", ticked, re.MULTILINE)
-    typed = re.findall(
-        r"^ {7}(sh pve\S+(?: \S+)*)",
-        files[START].decode(),
-        re.MULTILINE,
-    )
-    assert typed == wanted and "sh pve1.sh confirm" in typed and b"storage/pbs" in files[START]
-
-
-@pytest.mark.core
-@pytest.mark.slow
-def test_the_start_page_fits_a_console_and_lists_nodes_in_run_order(tmp_path: Path) -> None:
-    for path in [*workstation.EXAMPLES, *workstation.FIXTURES]:
-        view = workstation.load_view(path)
-        build.build_clusters([view], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
-        folder = tmp_path / view.description.cluster.name
-        text = create_bundle_from_folder(folder).files[START].decode("ascii")
-        assert max(map(len, text.splitlines())) <= 72, path.name
-        order = tomllib.loads((folder / "manifest.toml").read_text())["order"]
-        places = [text.index(f"sh {name} apply") for name in order]
-        assert places == sorted(places)
-        opens = view.description.ssh.trust == "password" and view.description.cluster.join == "ssh"
-        assert text.count("Note the fingerprints") == sum(opens for node in view.nodes if node.joined_by), path.name
+def test_the_start_page_fits_a_console(tar: bytes) -> None:
+    lines = render_start_here(read_manifest("small.tar", _unpack(tar).files), is_change=True).splitlines()
+    assert len(lines) <= 24 and max(map(len, lines)) <= 72 and "".join(lines).isascii()
 
 
 def test_the_cluster_must_be_named_if_several_are_built(

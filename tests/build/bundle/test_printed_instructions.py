@@ -13,6 +13,7 @@ from helpers import workstation
 from helpers.change_support import describe_cluster
 from helpers.messages import has_command_message
 from helpers.runbook_support import extract_section
+from helpers.setup_page import list_page_commands
 
 from pvegen.build import build_clusters
 from pvegen.bundle.archive import unpack_tar
@@ -41,22 +42,22 @@ def test_forming_three_nodes_takes_one_visit(tmp_path: Path, tables: str, capsys
     assert run(["bundle", str(tmp_path / "dist/mypve"), "-o", str(tmp_path)]) == 0
     data = (tmp_path / "mypve.tar").read_bytes()
     bundle = unpack_tar("mypve.tar", data)
-    files, next_steps = bundle.files, format_next_steps(bundle, "mypve.tar", data)
+    files, next_steps = bundle.files, format_next_steps(bundle, tmp_path / "mypve.tar", data)
     # With signers, the bundle must be signed first.
     assert (next_steps in capsys.readouterr().out) == (not tables)
-    printed = re.findall(r"(?m)^  (.+)", next_steps)
-    start_page, runbook = files[START].decode(), files["RUNBOOK.md"].decode()
+    assert has_command_message(next_steps, "bundle", "next_page", page=tmp_path / "mypve.tar.html")
+    applies = ["sh all_nodes.sh apply", *re.findall(r"(?m)^  (.+)", next_steps)]
+    assert applies[1:] == ["pvegen-bundle /usb/mypve.tar"] * bool(tables)
 
-    _mount, _set_aside, _copy, check, _enter, *applies = printed
+    places, commands = zip(*list_page_commands((tmp_path / "mypve.tar.html").read_text()), strict=True)
+    assert places == (*["pve1"] * 9, "workstation")
+    assert commands[6:] == (applies[0], "cp /root/mypve.report /usb", "umount /usb", "pvegen receipts mypve.report")
     digits = hashlib.sha256(data).hexdigest()[:32]
-    assert f"^{digits}" in check and len(f"  {check}") <= 80
-    assert applies == ["sh all_nodes.sh apply", *["pvegen-bundle /usb/mypve.tar"] * bool(tables)]
+    assert f"^{digits} " in commands[4] and len(commands[4]) <= 78
 
-    on_the_stick = [command.replace(digits, "DIGITS") for command in printed]
+    start_page, runbook = files[START].decode(), files["RUNBOOK.md"].decode()
+    assert "\n".join(commands[1:6]).replace(digits, "DIGITS") in runbook
     own_consoles = [f"sh pve{number}.sh apply --ask" for number in (1, 2, 3)]
-    listed = re.findall(r"(?m)^ {7}((?:mkdir|cp|sha256sum|cd|sh|pvegen-bundle)(?: \S+)+)", start_page)
-    assert listed[:10] == [*on_the_stick[:6], *own_consoles, applies[-1]]
-    assert "\n".join(on_the_stick[:5]) in runbook
     one_console, _, each_console = extract_section(runbook, "Procedure").partition("### Or visit")
     assert list_visits(one_console) == [("pve1", applies[:1])]
     assert list_visits(each_console) == [
@@ -67,7 +68,8 @@ def test_forming_three_nodes_takes_one_visit(tmp_path: Path, tables: str, capsys
 
     update = applies[-1].removesuffix(" apply") + " update"
     for command in (update, "sh /root/update.sh stop --all", "sh /root/update.sh start"):
-        assert command in start_page and command in runbook
+        assert command in runbook
+    assert not re.search(r"\.sh\b|/usb|pvegen-bundle", start_page), "it repeats no procedure"
 
 
 @pytest.mark.parametrize(

@@ -59,13 +59,9 @@ def test_show_reads_standard_input_and_keeps_path_and_content(repository: Path) 
 
 @pytest.mark.not_quick
 def test_bundle_needs_no_source_file_and_lists_the_secret(repository: Path, tmp_path: Path) -> None:
-    from pvegen.bundle.start import render_start_here
-    from pvegen.comparison.built_folder import open_built_folder
-
-    start_page = render_start_here(open_built_folder(repository / "dist/small").manifest)
-    assert "sh pve1.sh apply --ask" in start_page and "file/etc/relay" in start_page.split()
     copied_build = shutil.copytree(repository / "dist/small", tmp_path / "dist/small")
     assert workstation.run_pvegen("bundle", copied_build, "-o", tmp_path, cwd=tmp_path).returncode == 0
+    assert "file/etc/relay" in (tmp_path / "small.tar.html").read_text()
 
 
 @pytest.mark.not_quick

@@ -10,8 +10,8 @@ from helpers import workstation
 from helpers.installation_support import DESCRIPTION, FINGERPRINT, KEY, build_script
 
 from pvegen.build import build_clusters
-from pvegen.bundle.contents import read_build_folder, read_manifest
-from pvegen.bundle.start import render_start_here
+from pvegen.bundle.contents import Bundle, read_build_folder
+from pvegen.bundle.page import render_page
 from pvegen.compose.installation import INSTALL
 from pvegen.output import collapsed
 from pvegen.tables.packages import checks
@@ -27,8 +27,8 @@ def test_only_the_key_adds_the_script(tmp_path: Path) -> None:
             [workstation.load_view_from_text(text, tmp_path)], folder.parent, check=False, lint=False, snippets=None
         )
         _, files = read_build_folder(folder)
-        guides = (render_start_here(read_manifest("", files)), files["RUNBOOK.md"].decode())
-        assert {INSTALL in files, (folder / INSTALL).exists(), *(f"sh {INSTALL}" in one for one in guides)} == {has_key}
+        guides = (render_page(Bundle("rented", files), tmp_path / "rented.tar", b""), files["RUNBOOK.md"].decode())
+        assert {INSTALL in files, (folder / INSTALL).exists(), *(INSTALL in one for one in guides)} == {has_key}
         assert (b"want_mirror_key /etc/apt/keyrings/pvegen-proxmox.asc" in files["pve1.sh"]) == has_key
 
 

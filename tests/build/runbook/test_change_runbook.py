@@ -16,6 +16,7 @@ from helpers.change_support import (
     describe_cluster,
 )
 from helpers.messages import has_command_message
+from helpers.setup_page import list_page_commands
 
 from pvegen.bundle import archive
 from pvegen.compose.update import UPDATE, plan_update_script
@@ -199,7 +200,9 @@ def test_a_bundle_carries_only_the_runbook_of_its_own_description(tmp_path: Path
     for name in (MARKDOWN, HTML, SCRIPT):
         assert files[name] == (tmp_path / "change" / name).read_bytes() and name.encode() in files["SHA256SUMS"]
     assert b"all_nodes.sh apply" in files[MARKDOWN].partition(b"sh pve2.sh apply --ask")[2]
-    assert b"more CHANGE.md" in files["START-HERE.txt"] and b"creates the cluster" not in files["START-HERE.txt"]
+    assert MARKDOWN.encode() in files["START-HERE.txt"]
+    *_, unpack, enter, read = (command for _, command in list_page_commands((tmp_path / "mypve.tar.html").read_text()))
+    assert unpack.startswith("sha256sum ") and (enter, read) == ("cd mypve", f"more {MARKDOWN}")
 
 
 @pytest.mark.not_quick

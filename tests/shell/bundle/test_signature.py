@@ -16,10 +16,12 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.setup_page import list_page_commands
 
 from pvegen import build
 from pvegen.bundle import archive, signature
 from pvegen.bundle.contents import create_bundle_from_folder
+from pvegen.bundle.page import render_page
 from pvegen.main import run
 from pvegen.messages import errors
 
@@ -67,9 +69,10 @@ def test_a_signed_bundle_verifies_with_pvegen_and_with_the_printed_commands(
     saved = tmp_path / "signers.pub"
     saved.write_bytes(Path(f"{key}.pub").read_text().replace("\n", "\r\n").encode("utf-16"))  # as PowerShell's > does
     assert run(["verify-bundle", str(tar), "--key", str(saved)]) == 0
-    # Run the commands that it prints for nodes, with this folder as the medium.
-    printed = [line.strip() for line in done.stdout.splitlines() if line.startswith("  ")]
-    by_signature, _set_aside, _mount, copy, by_checksum, *_ = printed
+    # Run the commands for nodes that it and the page show, with this folder as the medium.
+    (by_signature,) = [line.strip() for line in done.stdout.splitlines() if line.startswith("  ")]
+    page = render_page(archive.unpack_tar(tar.name, tar.read_bytes()), tar, tar.read_bytes())
+    _find, _mount, _set_aside, copy, by_checksum, *_ = (command for _, command in list_page_commands(page))
     lines = [by_signature, f"{copy.replace('/usb/', './')}; {by_checksum}"]
     checksum = hashlib.sha256(tar.read_bytes()).hexdigest()
     for line, message in zip(lines, (f'Good "{signature.NAMESPACE}" signature', checksum), strict=True):
