@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from helpers.account_support import format_table
+from helpers.setup_page import list_page_commands
 from helpers.terminal import CTRL_C
 from scripts.firewall_support import CLUSTER_FW
 from scripts.medium import Workstation
@@ -46,7 +47,7 @@ CHANGE = (
 class Site:
     """The nodes, the workstation, and the stick with the last signed bundle.
 
-    paper: the output of `pvegen bundle`. instructions: that bundle's START-HERE.txt.
+    paper: the commands on the bundle's page. instructions: the commands in its runbook, one on each line.
     """
 
     def __init__(self, nodes: Lab, folder: Path) -> None:
@@ -60,13 +61,14 @@ class Site:
         signers = format_table("[bundle]", signers=[self.workstation.signer])
         (self.folder / "cluster.toml").write_text(description + signers)
         self.workstation.pvegen(0, "build", "--no-lint")
-        self.paper = self.workstation.pvegen(0, "bundle", "--key", "signer")
+        self.workstation.pvegen(0, "bundle", "--key", "signer")
+        self.paper = [command for _, command in list_page_commands((self.folder / "mypve.tar.html").read_text())]
         for name in ("mypve.tar", "mypve.tar.sig"):
             shutil.copy(self.folder / name, self.stick)
         with tarfile.open(self.stick / "mypve.tar") as archive:
-            file = archive.extractfile("mypve/START-HERE.txt")
+            file = archive.extractfile("mypve/RUNBOOK.md")
             assert file is not None
-            self.instructions = file.read().decode()
+            self.instructions = "".join(f"  {code}\n" for code in re.findall(r"`([^`\n]+)`", file.read().decode()))
 
     def assert_report_is_complete(self) -> None:
         self.workstation.pvegen(0, "receipts", "stick/mypve.report")
@@ -81,18 +83,13 @@ def find_command(text: str, ending: str) -> str:
 
 def form_cluster(site: Site) -> Administrator:
     administrator = Administrator(site.stick)
-    commands = re.findall(r"(?m)^  (\S.*)", site.paper.partition(f"/dev/sdX1 {MOUNT}")[2])
-    # These nodes change their network, so each needs its own console.
-    unpacking, finish = commands[:-2], commands[-1]
-    applies = re.findall(r"sh pve\d[.]sh apply --ask", site.instructions)
-    for apply in applies:
-        node = site.nodes[re.findall(r"pve\d", apply)[0]]
-        node.remove(f"/root/{node.name}.sh")  # the lab has put it there
-        with administrator.visit(node) as console, administrator.mount_stick(node):
-            for command in [*unpacking, apply]:
-                console.run(command)
-            if apply == applies[-1]:
-                console.run(finish)
+    node = site.nodes["pve1"]
+    node.remove(f"/root/{node.name}.sh")  # the lab has put it there
+    # The lab mounts and unmounts the stick.
+    _find, _mount, *commands, _unmount, _on_workstation = site.paper
+    with administrator.visit(node) as console, administrator.mount_stick(node):
+        for command in commands:
+            console.run(command)
     site.assert_report_is_complete()
     return administrator
 
@@ -244,7 +241,7 @@ def use_old_stick(site: Site, old_stick: Path) -> None:
 def test_the_printed_instructions_cover_forming_power_cuts_updates_and_changes(lab: MakeLab, tmp_path: Path) -> None:
     site = Site(lab(DESCRIPTION, key=False, password_login=True), tmp_path)
     forming = form_cluster(site)
-    assert forming.visits == NAMES
+    assert forming.visits == NAMES[:1]
 
     add_guests(site.nodes)
     cancel_stop(site, "pve1")

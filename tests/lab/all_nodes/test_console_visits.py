@@ -1,4 +1,4 @@
-"""An administrator works at consoles of 80x25, with nothing but a bundle and its START-HERE.txt."""
+"""An administrator works at consoles of 80x25, with nothing but a bundle and its runbook."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from lab.descriptions import description
 from lab.membership.test_clusters import assert_receipts_show_complete_cluster
 from lab.node import Node
 from pvegen.build import build_clusters
-from pvegen.bundle.contents import START, create_bundle_from_folder
+from pvegen.bundle.contents import create_bundle_from_folder
 
 pytestmark = pytest.mark.lab
 
@@ -59,14 +59,14 @@ def visit(node: Node, command: str) -> str:
 
 
 def carry_bundle(nodes: Lab, text: str, folder: Path) -> str:
-    """Puts the bundle's files on each node, and returns its instructions."""
+    """Puts the bundle's files on each node, and returns its runbook."""
     view = workstation.load_view_from_text(text, folder)
     build_clusters([view], folder / "dist", check=False, lint=False, snippets=None)
     files = create_bundle_from_folder(folder / "dist" / view.description.cluster.name).files
     for node in nodes.node.values():
         for name, data in files.items():
             node.put(f"/root/{name}", data)
-    return files[START].decode()
+    return files["RUNBOOK.md"].decode()
 
 
 def use_format_3(text: str) -> str:
@@ -79,7 +79,7 @@ def test_one_visit_to_each_node_forms_a_cluster_and_one_command_changes_its_user
 ) -> None:
     text = (workstation.ROOT / "examples/mypve.toml").read_text() if target == "alt-p8" else description(target, 3)
     nodes = lab(text, password_login=True)
-    commands = re.findall(r"(?m)^ {7}(sh (pve\d)\.sh(?: \S+)*)", carry_bundle(nodes, text, tmp_path))
+    commands = re.findall(r"(?m)^- \[ \] \S+ `(sh (pve\d)\.sh [^`]+)`", carry_bundle(nodes, text, tmp_path))
     assert [name for _, name in commands] == list(nodes.node)
     creation, join, *_ = [visit(nodes[name], command) for command, name in commands]
     assert re.findall(r"fingerprint is:? (SHA256:[\w+/]+)", join)[0] in "".join(creation.splitlines()[-24:])

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-from pvegen.bundle.contents import START
 from pvegen.bundle.file import unpack_and_verify
 from pvegen.main import run
 from pvegen.messages.errors import UserError
@@ -41,7 +40,7 @@ def test_a_signed_image_carries_the_archive_and_its_signature() -> None:
     for name in ("small.tar", "small.iso"):
         assert run(["verify-bundle", name, "--key", "anna.pub"]) == 0
     data, image = Path("small.iso").read_bytes(), pycdlib.PyCdlib()
-    assert b"pvegen-bundle /usb/small.tar" in unpack_and_verify(Path("small.iso"), data).files[START]
+    assert b"pvegen-bundle /usb/small.tar" in unpack_and_verify(Path("small.iso"), data).files["RUNBOOK.md"]
     image.open_fp(io.BytesIO(data))
     for name in ("small.tar", "small.tar.sig"):
         stream = io.BytesIO()

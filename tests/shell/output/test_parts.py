@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.messages import has_command_message
 from helpers.repository_support import Repository, read_documented_command
 
 from pvegen import __version__
@@ -229,6 +230,6 @@ def test_a_build_prints_two_lines_and_the_reference_lists_its_files(tmp_path: Pa
     for name, description in {"two": qdevice, "small": DESCRIPTION}.items():
         (tmp_path / "cluster.toml").write_text(description)
         printed = workstation.run_pvegen("build", "--no-lint", *options, cwd=tmp_path).stdout.splitlines()
-        assert len(printed) == 2 and printed[1].endswith(f" dist/{name}/RUNBOOK.md.")
+        assert len(printed) == 2 and has_command_message(printed[1], "build", "next")
         for path in (tmp_path / "dist" / name).iterdir():
             assert re.sub(r"^pve\d", "NODE", path.name) in page
