@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pvegen.bundle.contents import Bundle, read_manifest
+from pvegen.bundle.sealed import get_sealed_name
 from pvegen.bundle.start import list_packages_in_manifest
 from pvegen.comparison.built_folder import load_recorded_description
 from pvegen.compose import plan_node_scripts
@@ -62,8 +63,8 @@ def list_files_for_stick(manifest: Manifest, archive: Path) -> list[str]:
     names = [archive.name]
     if manifest.has_signers:
         names.append(f"{archive.name}.sig")
-    if archive.with_name(f"{manifest.cluster}.sealed").exists():
-        names.append(f"{manifest.cluster}.sealed")
+    if archive.with_name(get_sealed_name(manifest.cluster)).exists():
+        names.append(get_sealed_name(manifest.cluster))
     return names
 
 
@@ -81,7 +82,7 @@ def render_page(bundle: Bundle, archive: Path, data: bytes) -> str:
         "first": names[0],
         "last": names[-1],
         "files": files,
-        "has_key": f"{bundle.cluster}.sealed" in files,
+        "has_key": get_sealed_name(bundle.cluster) in files,
         "packages": list_packages_in_manifest(manifest),
         "is_change": CHANGE_RUNBOOK in bundle.files,
         "has_installation_script": INSTALL in manifest.runbook,

@@ -10,6 +10,7 @@ from pathlib import Path
 from helpers import workstation
 from pvegen.bundle.contents import Bundle
 from pvegen.bundle.page import render_page
+from pvegen.bundle.sealed import get_sealed_name
 from pvegen.output.manifest import MANIFEST, render_manifest
 
 SIGNER = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIN/3NPUKty6b20XE7nSS+MVoln74yNK8ZfPLLOKRgS5X a"
@@ -56,5 +57,5 @@ def render_site_page(description: str, folder: Path, *, is_sealed: bool = False)
     digests = dict.fromkeys(scripts, hashlib.sha256(b"").hexdigest())
     files = scripts | {MANIFEST: render_manifest(view, digests, ()).encode()}
     if is_sealed:
-        (folder / f"{cluster}.sealed").touch()
+        (folder / get_sealed_name(cluster)).touch()
     return render_page(Bundle(cluster, files), folder / f"{cluster}.tar", b"")

@@ -10,9 +10,11 @@ from helpers.setup_page import (
     SIGNER,
     describe_large_site,
     list_page_commands,
+    list_quoted_output,
     read_page_text,
     render_site_page,
 )
+from helpers.workstation import ROOT
 
 pytestmark = pytest.mark.not_quick
 
@@ -81,3 +83,10 @@ def test_a_site_with_its_own_target_is_referred_to_the_prerequisites(
     monkeypatch.setattr("pvegen.bundle.page.load_recorded_description", lambda *_: None)
     page = render_site_page(describe_cluster(1, 2), tmp_path)
     assert "prerequisites" in read_page_text(page) and ("pve1", "sh all_nodes.sh apply") in list_page_commands(page)
+
+
+def test_the_page_quotes_the_questions_that_the_scripts_ask(tmp_path: Path) -> None:
+    quoted = list_quoted_output(render_site_page(describe_large_site(2), tmp_path, is_sealed=True))
+    sources = "".join(path.read_text("utf-8") for path in (ROOT / "snippets").rglob("*") if path.is_file())
+    # OpenSSH asks this one: check_host_key in sshconnect.c.
+    assert [text for text in quoted if text not in sources] == ["Are you sure you want to continue connecting"]
