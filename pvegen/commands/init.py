@@ -24,7 +24,16 @@ from pvegen.messages import catalogue, errors
 from pvegen.targets import Targets
 
 _ATTRIBUTES = ["dist/** text eol=lf"]
-_IGNORED_FILES = ("receipts/", "/{cluster}.tar*", "/{cluster}.iso*", "*.report", "*.receipt", "*.facts", SCHEMA_FILE)
+_IGNORED_FILES = (
+    "receipts/",
+    "/{cluster}.tar*",
+    "/{cluster}.iso*",
+    "*.sealed",
+    "*.report",
+    "*.receipt",
+    "*.facts",
+    SCHEMA_FILE,
+)
 
 _format = partial(catalogue.format_message, "init")
 

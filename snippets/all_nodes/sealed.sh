@@ -17,7 +17,7 @@ offer_sealed_secret() {
             vacant_nodes=${vacant_nodes:+$vacant_nodes }$candidate_node
         else
             need_answer "$?" "$candidate_node"
-            print_wrapped "$1: $candidate_node already has a value, which a sealed secret never replaces."
+            print_wrapped "$1: $candidate_node may already have a value, and a sealed secret replaces none."
         fi
     done
     if [ -z "$vacant_nodes" ] || ! open_sealed_file; then return 0; fi
@@ -29,7 +29,7 @@ offer_sealed_secret() {
         unserved_nodes=$(drop_words "$2" "$vacant_nodes")
         print_wrapped "$sealed_entry: set from the sealed file."
     else
-        print_wrapped "$sealed_entry: the sealed value was not accepted."
+        print_wrapped "$sealed_entry: could not be set from the sealed file."
     fi
 }
 
@@ -51,7 +51,7 @@ is_secret_absent() {
     query_node "$2" sh -c '
         case $1 in
             account/*) getent shadow "${1#*/}" | grep -q -e "^[^:]*:[!*]*:" ;;
-            certificate) [ -e /etc/pve/.members ] && [ ! -e /etc/pve/local/pveproxy-ssl.pem ] ;;
+            certificate) [ -d /etc/pve/local ] && [ ! -e /etc/pve/local/pveproxy-ssl.pem ] ;;
             subscription) [ ! -e /etc/subscription ] ;;
             file/*)
                 path=${1#file}

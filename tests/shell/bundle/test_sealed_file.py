@@ -55,6 +55,7 @@ def console(tmp_path: Path) -> Console:
     console.record("openssl", "perl", "md5sum", "awk", "base64", "sed", "grep")
     console.mock("getent", "echo 'bob:*:1::::::'")
     console.mock("dpkg-query")
+    console.get_path("/etc/pve/local").mkdir()
     for node in ("pve1", "pve2"):
         console.write(f"/srv/{node}.secret", RECORD_SECRET)
     return console
@@ -144,8 +145,8 @@ def test_a_refused_value_leads_to_the_prompt(console: Console) -> None:
     ("name", "setup"),
     [
         ("file/etc/token", "echo edited >/etc/token"),
-        ("certificate", "mkdir /etc/pve/local; touch /etc/pve/local/pveproxy-ssl.pem"),
-        ("certificate", "rm /etc/pve/.members"),
+        ("certificate", "touch /etc/pve/local/pveproxy-ssl.pem"),
+        ("certificate", "rmdir /etc/pve/local"),
         ("subscription", "touch /etc/subscription"),
     ],
 )

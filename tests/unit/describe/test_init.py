@@ -125,6 +125,7 @@ def test_git_ignores_bundles_and_the_files_from_nodes() -> None:
         "receipts/",
         "/office.tar*",
         "/office.iso*",
+        "*.sealed",
         "*.report",
         "*.receipt",
         "*.facts",
@@ -140,7 +141,7 @@ def test_existing_files_are_not_overwritten(capsys: pytest.CaptureFixture[str]) 
     assert run_init() == 1
     assert "was not changed" in capsys.readouterr().err
     assert run_init("other.toml") == 0
-    assert capsys.readouterr().out.count("Add this line") == 8
+    assert capsys.readouterr().out.count("Add this line") == 9
     assert Path("cluster.toml").read_text() == "mine" and {name: Path(name).read_text() for name in kept} == kept
     os.symlink("nowhere", "link.toml")
     assert run_init("link.toml") == 1
