@@ -1813,11 +1813,16 @@ function summarize_change(    section, i) {
     else if (section == "irreversible") summarize_irreversible_change()
     else if (Effects != "" || "grants-access" in HasMark) add_once("access", "", get_change_name() Marks Effects)
     else if (section == "access") add_once(section, ": ", Part == "shortest" ? get_step_title() : get_change_name())
-    else if (section == "routine" && Part == "long") add_once(section, ": " get_step_title() ": ", get_change_name())
-    else if (section == "routine") add_once(section, ": ", get_step_title())
+    else if (section == "routine") summarize_routine_change()
     for (i = 1; i <= MarkedCount; i++) add_once(MarkedItem[i, "section"], ": ", MarkedItem[i, "text"])
     Step = Effects = ""
     MarkedCount = DiskCount = 0
+}
+
+function summarize_routine_change() {
+    if ((PlanCount, "irreversible", "", get_step_title()) in IsSummarized) return # a part of the creation or the join
+    if (Part == "long") add_once("routine", ": " get_step_title() ": ", get_change_name())
+    else add_once("routine", ": ", get_step_title())
 }
 
 # A removal with an effect has its own row. The heading of the plan ranks these, and finish_plan adds them in that order.

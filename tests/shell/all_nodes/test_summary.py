@@ -27,7 +27,8 @@ RESTART = "change time unit chrony\nrun systemctl restart chrony\nmark interrupt
 
 
 def join(number: int) -> str:
-    return f"change join cluster mypve\nmark irreversible\nrun pvecm add 10.0.0.1 --link0 10.0.0.{number}"
+    command = f"pvecm add 10.0.0.1 --link0 10.0.0.{number}"
+    return f"change join cluster mypve\nmark irreversible\nrun {command}\n\nchange join unit corosync"
 
 
 def add_user(name: str) -> str:
