@@ -64,7 +64,7 @@ function summarize_routine_change() {
     else add_once("routine", ": ", get_step_title())
 }
 
-# A removal with an effect has its own row. The heading of the plan ranks these, and finish_plan adds them in that order.
+# A removal with an effect has its own row. finish_plan adds these in the order of the heading of the plan.
 function summarize_removal(    rank, bare_title, title) {
     rank = (Object in RemovalRank) ? RemovalRank[Object] : 0
     delete RemovalRank[Object]
