@@ -73,6 +73,8 @@ results=/run/pvegen/all-nodes
 
 {% include 'all_nodes/secrets.sh' %}
 
+{% include 'all_nodes/sealed.sh' %}
+
 {% include 'all_nodes/update.sh' %}
 
 {% include 'all_nodes/rolling-update.sh' %}

@@ -100,5 +100,3 @@ send_secret() {
             printf "%s\n" "$first" | base64 -d | sh "$script" "$@" 3>&1 >&2
         } 4<&0' secret "$2" --tap $secret_options
 }
-
-{% include 'all_nodes/sealed.sh' %}
