@@ -199,14 +199,9 @@ def review_plans(site: Site) -> None:
 def apply_reviewed_change(site: Site) -> Administrator:
     administrator = Administrator(site.stick)
     command = f"{find_command(site.instructions, 'tar')} apply --plan {MOUNT}/mypve.report"
-    next_visits = [("pve1", command)]
-    while next_visits:
-        [(name, command)] = next_visits
-        assert name not in administrator.visits and "--plan" in command
-        node = site.nodes[name]
-        with administrator.visit(node) as console, administrator.mount_stick(node):
-            output = run_with_trials(console, node, command, 0 if name == NAMES[-1] else 4)
-        next_visits = re.findall(r"On (pve\d), run:\n +(.*)", output)
+    node = site.nodes["pve1"]
+    with administrator.visit(node) as console, administrator.mount_stick(node):
+        run_with_trials(console, node, command, 0)
     site.assert_report_is_complete()
     assert all(member.exists("/sys/class/net/vmbr1") for member in site.nodes.node.values())
     assert "9100" in node.read(CLUSTER_FW) and "pool:web:" in node.read("/etc/pve/user.cfg")
@@ -254,6 +249,6 @@ def test_the_printed_instructions_cover_forming_power_cuts_updates_and_changes(l
     old_stick = shutil.copytree(site.stick, tmp_path / "old-stick")
     site.sign(DESCRIPTION + CHANGE)
     review_plans(site)
-    assert apply_reviewed_change(site).visits == NAMES
+    assert apply_reviewed_change(site).visits == NAMES[:1]
     revert_change(site)
     use_old_stick(site, old_stick)
