@@ -61,13 +61,14 @@ function convert_commands(text,    converted, command) {
     return converted text
 }
 
-function convert_command(command,    words, path, node, arguments) {
+function convert_command(command,    words, path, node, is_member, arguments) {
     split(command, words, " ")
     path = words[2]
     node = get_stem(path)
-    if (!index(" " ENVIRON["members"] " ", " " node " ")) return command
+    is_member = index(" " ENVIRON["members"] " ", " " node " ")
+    if (!is_member && !index(" " ENVIRON["joining"] " ", " " node " ")) return command
     arguments = substr(command, length("sh " path " ") + 1)
-    if (arguments ~ /^(check|plan FILE|apply|verify)( --only [^ ]+| --overwrite| --take-back| --ask)*$/) {
+    if (is_member && arguments ~ /^(check|plan FILE|apply|verify)( --only [^ ]+| --overwrite| --take-back| --ask)*$/) {
         gsub(/ (FILE|--ask)/, "", arguments)
         # The manual edits of other nodes must not be discarded too.
         return ENVIRON["own_command"] " " arguments (arguments ~ /--overwrite/ ? " --node " node : "")

@@ -9,7 +9,7 @@ awk_findings={{ awk("all_nodes/findings") }}
 # print_findings NODES: prints the failures, tasks and warnings of their last scripts, equal ones once.
 print_findings() {
     findings=$(with_results output "$1" env "own_command=$own_command" "members=$described_members" \
-        awk "$awk_tap$awk_findings")
+        "joining=$joining_nodes" awk "$awk_tap$awk_findings")
     if [ -n "$findings" ]; then show_rows "$(print_wrapped "$findings")"; fi
 }
 
