@@ -1575,7 +1575,7 @@ follow_apply() {
     for _ in 1 2 3 4 5; do
         has_lost_login || break
         print_wrapped "The login to $followed_node was lost, but its script goes on." \
-            'If a new network does not work, the old one is restored after three minutes.'
+            'If a new network does not work, the old one is restored in about three minutes.'
         restore_login "$followed_node" || break
         cat "$results/$followed_node.output" >>"$results/$followed_node.shown"
         follow_script "$followed_node" apply "$@"
@@ -3739,13 +3739,14 @@ function convert_commands(text,    converted, command) {
     return converted text
 }
 
-function convert_command(command,    words, path, node, arguments) {
+function convert_command(command,    words, path, node, is_member, arguments) {
     split(command, words, " ")
     path = words[2]
     node = get_stem(path)
-    if (!index(" " ENVIRON["members"] " ", " " node " ")) return command
+    is_member = index(" " ENVIRON["members"] " ", " " node " ")
+    if (!is_member && !index(" " ENVIRON["joining"] " ", " " node " ")) return command
     arguments = substr(command, length("sh " path " ") + 1)
-    if (arguments ~ /^(check|plan FILE|apply|verify)( --only [^ ]+| --overwrite| --take-back| --ask)*$/) {
+    if (is_member && arguments ~ /^(check|plan FILE|apply|verify)( --only [^ ]+| --overwrite| --take-back| --ask)*$/) {
         gsub(/ (FILE|--ask)/, "", arguments)
         # The manual edits of other nodes must not be discarded too.
         return ENVIRON["own_command"] " " arguments (arguments ~ /--overwrite/ ? " --node " node : "")
@@ -3764,7 +3765,7 @@ function get_stem(path) {
 # print_findings NODES: prints the failures, tasks and warnings of their last scripts, equal ones once.
 print_findings() {
     findings=$(with_results output "$1" env "own_command=$own_command" "members=$described_members" \
-        awk "$awk_tap$awk_findings")
+        "joining=$joining_nodes" awk "$awk_tap$awk_findings")
     if [ -n "$findings" ]; then show_rows "$(print_wrapped "$findings")"; fi
 }
 

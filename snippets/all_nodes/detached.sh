@@ -16,7 +16,7 @@ follow_apply() {
     for _ in 1 2 3 4 5; do
         has_lost_login || break
         print_wrapped "The login to $followed_node was lost, but its script goes on." \
-            'If a new network does not work, the old one is restored after three minutes.'
+            'If a new network does not work, the old one is restored in about three minutes.'
         restore_login "$followed_node" || break
         cat "$results/$followed_node.output" >>"$results/$followed_node.shown"
         follow_script "$followed_node" apply "$@"
