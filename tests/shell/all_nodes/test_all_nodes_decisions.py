@@ -67,12 +67,15 @@ def test_the_status_follows_from_the_receipts(
         ),
         ("sh /root/pve1.sh secret user/eve@pve", "(on pve1) sh /root/pve1.sh secret user/eve@pve"),
         ("sh pve1.sh apply --medium /var/cache/pvegen-medium --take-back", "DRIVER apply --take-back"),
+        ("sh /root/pve1.sh apply --activate reboot", "(on pve1) sh /root/pve1.sh apply --activate reboot"),
+        ("sh /root/pve4.sh apply --overwrite", "(on pve4) sh /root/pve4.sh apply --overwrite"),
         ("sh pve3.sh apply", "sh pve3.sh apply"),
     ],
 )
 def test_equal_findings_are_shown_once_with_advice_for_this_console(tmp_path: Path, advice: str, shown: str) -> None:
     output = f"    not ok 1 - broken\n      ---\n      help: |2\n        Run: {advice}\n      ...\n    ok 2 - fine\n"
-    done = run(tmp_path, 'print_findings "pve1 pve2"', {"pve1.output": output, "pve2.output": output})
+    commands = 'joining_nodes=pve4; print_findings "pve1 pve2"'
+    done = run(tmp_path, commands, {"pve1.output": output, "pve2.output": output})
     assert done.stdout == f"pve1, pve2: FAILED broken\n  Run: {shown}\n"
 
 
