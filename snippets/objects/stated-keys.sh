@@ -27,7 +27,7 @@ expect_stated_key() {
     elif [ -z "$was_unsafe" ] || ! kept_value=$("$@"); then
         return 0
     elif is_safe_value "$stated_key" "$kept_value"; then
-        if is_applying; then forget_unsafe_key "$stated_line"; fi
+        if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
         report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
     fi

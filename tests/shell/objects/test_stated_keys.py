@@ -75,6 +75,13 @@ def test_the_record_ends_only_once_the_node_has_a_safe_value(tmp_path: Path) -> 
     assert run(tmp_path, "verify", deleted) == ["stated.unsafe|subject=zfs/b|key=sync"]
 
 
+def test_an_imported_key_with_a_safe_value_leaves_the_record_unchanged(tmp_path: Path) -> None:
+    run(tmp_path, "apply", "expect_stated_key zfs/a dataset.sync disabled echo standard")
+    imported = "described_objects='imported key/storage/nas/smbversion'\n"
+    assert run(tmp_path, "apply", imported + "expect_stated_key storage/nas storage.smbversion '' echo 3") == []
+    assert (tmp_path / "unsafe-keys").read_text() == "zfs/a sync\n"
+
+
 def test_each_key_with_safe_values_is_kept_and_judged_by_a_step() -> None:
     data = load_deleted_keys()
     kept = {(table, key) for one_class in data["kept"].values() for table, keys in one_class.items() for key in keys}
