@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='13064175e67e0cb15ff644defa6eef01c0fb2eeb00a57e86550531efb06e6c88'
+digest='d92f11d46231ef08f3b9514eec0d1bc0231a55a33428633826bfeff2c11aa440'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -6210,7 +6210,7 @@ activate_sdn_drafts() {
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys 97b84b081c0d6e3eca645ca95ea572bea0c5132e8d3159304195199308adb45b
+# CHAPTER stated-keys cb91b8cb512d7c49433a1356d9ee91d432cd845c70a0dbdcbdf2338538f8d117
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -6235,7 +6235,7 @@ expect_stated_key() {
     elif [ -z "$was_unsafe" ] || ! kept_value=$("$@"); then
         return 0
     elif is_safe_value "$stated_key" "$kept_value"; then
-        if is_applying; then forget_unsafe_key "$stated_line"; fi
+        if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
         report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
     fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='13064175e67e0cb15ff644defa6eef01c0fb2eeb00a57e86550531efb06e6c88'
+digest='d92f11d46231ef08f3b9514eec0d1bc0231a55a33428633826bfeff2c11aa440'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -89,17 +89,16 @@ def _list_revoked_since(commit: str, folder: Path, nodes: list[str]) -> list[str
     if new.nodes[0].name in nodes:
         revoked = _list_cluster_logins(old) - _list_cluster_logins(new)
     for node in nodes:
-        revoked |= _list_node_logins(old, node) - _list_node_logins(new, node)
+        # A key whose comment has changed is still the same key.
+        kept_names = {login.name for login in _list_node_logins(new, node)}
+        revoked |= {login for login in _list_node_logins(old, node) if login.name not in kept_names}
         revoked |= _list_restricted_keys(old, new, node)
     exceptions = new.description.exclusive.exceptions
-    # A key whose comment has changed is still the same key.
-    kept_names = {login.name for node in nodes for login in _list_node_logins(new, node)}
     revoked_names = {login.name for login in revoked}
     return [
         login.label
         for login in revoked
         if login.owner not in revoked_names
-        and login.name not in kept_names
         and not matches_any_pattern(login.owner or login.name, exceptions)
         and not matches_any_pattern(login.name, exceptions)
     ]

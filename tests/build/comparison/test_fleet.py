@@ -168,6 +168,15 @@ def test_an_expiry_or_a_keys_new_options_count_as_a_removal(copy: Fleet) -> None
     assert not copy.read_rows("site1.report", "site2.report")["site2"]["is_access_known"]
 
 
+def test_an_account_that_only_one_node_loses_counts_as_a_removal(copy: Fleet) -> None:
+    people = copy.folder / "common" / "people.toml"
+    people.write_text(people.read_text().replace('name = "anna"\n', 'name = "anna"\nnodes = ["site1-1"]\n'))
+    assert copy.run("build", "--no-lint", "site1.toml").returncode == 0
+    commit_all(copy.folder)
+
+    assert copy.read_rows("site1.report", "site2.report")["site1"]["access"] == ["account/anna"]
+
+
 def test_a_renamed_cluster_is_not_reviewed_as_a_new_one(copy: Fleet) -> None:
     description = copy.folder / "site1.toml"
     description.write_text(description.read_text().replace('name = "site1"', 'name = "north"'))
