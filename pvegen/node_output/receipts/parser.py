@@ -23,6 +23,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from pvegen.describe.load import MOST_NODES
 from pvegen.node_output.digest import compute_short_digest
 from pvegen.pve.removal import ACCESS_KINDS
 from pvegen.support import textfile
@@ -317,6 +318,6 @@ def _parse_cluster_members(receipt: Receipt, text: str) -> None:
         receipt.member_of = str(cluster.get("name", ""))[:128]
         receipt.quorate = cluster.get("quorate") == 1
         valid_names = [name for name in online if _WORD.fullmatch(name)]
-        receipt.members = {name: online[name] for name in valid_names[:_MAX_ENTRIES]}
+        receipt.members = {name: online[name] for name in valid_names[:MOST_NODES]}
     except (ValueError, AttributeError, TypeError, RecursionError):
         return

@@ -172,6 +172,11 @@ def test_earlier_receipt_need_not_list_nodes_that_joined_later() -> None:
     assert list_remark_codes(early, *ALL[1:]) == []
 
 
+def test_all_members_of_the_largest_cluster_are_read() -> None:
+    names = [f"pve{number}" for number in range(description.MOST_NODES)]
+    assert list(build_receipt("pve1", members=format_members(*names)).members or ()) == names
+
+
 def test_latest_receipt_of_a_node_is_used() -> None:
     old = build_receipt("pve1", status=1, began=f"{NOW - 500} x", ended=f"{NOW - 400} x")
     for order in ([old, *ALL], [*ALL, old]):
