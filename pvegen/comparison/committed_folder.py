@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 import subprocess
-from functools import cached_property
+from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -66,7 +66,13 @@ class CommittedFolder(SourceFolder):
 
     def _read_bytes(self, path: str) -> bytes:
         entry = self._entries[path]
-        return _run_git(entry.repository, "cat-file", "blob", entry.object_id)
+        return _read_blob(entry.repository, entry.object_id)
+
+
+@lru_cache(maxsize=128)
+def _read_blob(repository: Path, object_id: str) -> bytes:
+    """Returns a file's content. Many commits and many descriptions share the same included files."""
+    return _run_git(repository, "cat-file", "blob", object_id)
 
 
 def _run_git(folder: Path, *arguments: str) -> bytes:

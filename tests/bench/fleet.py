@@ -15,8 +15,8 @@ from pathlib import Path
 
 from run import Workstation, measure_alternately, print_ratio
 
-# The numbers of sites, and of nodes in each.
-SIZES = ((12, 3), (120, 3), (1, 25), (1, 250))
+# The numbers of sites, of nodes in each, and of earlier commits. `diff` searches these commits for a revert.
+SIZES = ((12, 3, 0), (120, 3, 0), (12, 3, 20), (1, 25, 0), (1, 250, 0))
 
 
 def measure(workstation: Workstation, *arguments: str, status: int = 0) -> float:
@@ -31,7 +31,7 @@ def measure(workstation: Workstation, *arguments: str, status: int = 0) -> float
     return after.children_user + after.children_system - before.children_user - before.children_system
 
 
-def bench_offboarding(workstation: Workstation, sites: int, nodes: int) -> None:
+def bench_offboarding(workstation: Workstation, sites: int, nodes: int, commits: int) -> None:
     """Measures the removal of one person. One site in six has not been visited since."""
     from helpers.fleet_support import commit_all, write_fleet, write_report
     from helpers.two_clusters_support import offboard_boris
@@ -40,6 +40,10 @@ def bench_offboarding(workstation: Workstation, sites: int, nodes: int) -> None:
     names = write_fleet(folder, sites, nodes)
     (folder / ".gitignore").write_text("/pyc\n/cache\n*.report\n")
     files = [f"{name}.toml" for name in names]
+    for number in range(commits):
+        with (folder / "common" / "people.toml").open("a") as people:
+            people.write(f'\n[[group]]\nname = "team{number}"\n')
+        commit_all(folder)
     workstation.build("--no-lint", *files)
     commit_all(folder)
     reports = [write_report(folder, name).name for name in names]
@@ -58,13 +62,13 @@ def bench_offboarding(workstation: Workstation, sites: int, nodes: int) -> None:
     )
     for command, seconds in (("diff", diff), ("receipts", receipts)):
         note = f"{seconds:.1f} s to {build:.1f} s for the build"
-        print_ratio(f"{command} for {sites} sites of {nodes} nodes", seconds, build, 2, note)
+        print_ratio(f"{command} for {sites} sites of {nodes} nodes, after {commits} commits", seconds, build, 2, note)
 
 
 def main() -> None:
-    for sites, nodes in SIZES:
+    for sites, nodes, commits in SIZES:
         with tempfile.TemporaryDirectory(prefix="pvegen-bench-") as folder:
-            bench_offboarding(Workstation(Path(folder)), sites, nodes)
+            bench_offboarding(Workstation(Path(folder)), sites, nodes, commits)
 
 
 if __name__ == "__main__":
