@@ -92,7 +92,7 @@ can_stay() {
         if printf '%s\n' "$3" 2>/dev/null | grep -q -E -e " (valid_lft|peer) .* dev $1\$"; then return 1; fi
     fi
     case $2 in
-        *" $1 master "*) ! ip address show dev "$1" | grep -q -e " $1:[^ ]" ;;
+        *" $1 master "*) [ ! -e "/sys/class/net/$1" ] || ! ip address show dev "$1" | grep -q -e " $1:[^ ]" ;;
         *) [ ! -e "/sys/class/net/$1/master" ] ;;
     esac
 }

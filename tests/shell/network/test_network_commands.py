@@ -119,6 +119,12 @@ IFUPDOWN2 = {
         ("prints query_interfaces 'eth0 eth9'", "run ifreload -a; may-run ifup eth0"),
         ("prints query_interfaces eth9; prints plan_classic_commands; is_classic=yes", "may-run ifup eth9"),
     ],
+    """prints ip 'inet 10.0.0.1/24 scope global eth0:1'
+    can_stay eth0 'ip link set eth0 master vmbr0' '' && echo stays""": [
+        ("", ""),
+        ("prints ip 'inet 10.0.0.1/24 scope global eth0'", "stays"),
+        (f"rm -r {NET}/eth0", "stays"),
+    ],
     """traces plan_clear_interface; prints ifquery
     plan_classic_commands""": [
         ("", "run ifdown; plan_clear_interface eth0 down; run ifup -a"),
