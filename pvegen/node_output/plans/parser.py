@@ -100,11 +100,16 @@ class SavedPlan(NamedTuple):
 
     def is_covered_by(self, approved: SavedPlan) -> bool:
         """Return whether the approved plan has all changes of this one, like `is_plan_covered` in the node script."""
-        return set(map(_keep_binding_marks, self.changes)) <= set(map(_keep_binding_marks, approved.changes))
+        unknown = {(one.step, one.kind, one.object) for one in approved.changes if "unknown" in one.marks}
 
+        def keep_binding_lines(change: Change) -> Change:
+            was_unknown = (change.step, change.kind, change.object) in unknown
+            return change._replace(
+                marks=tuple(mark for mark in change.marks if mark in _BINDING_MARKS),
+                checksums=tuple(line for line in change.checksums if not (was_unknown and line.startswith("before "))),
+            )
 
-def _keep_binding_marks(change: Change) -> Change:
-    return change._replace(marks=tuple(mark for mark in change.marks if mark in _BINDING_MARKS))
+        return set(map(keep_binding_lines, self.changes)) <= set(map(keep_binding_lines, approved.changes))
 
 
 def load_plan(path: Path) -> SavedPlan:

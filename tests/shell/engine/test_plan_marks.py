@@ -149,6 +149,23 @@ def test_only_three_marks_need_a_new_approval(added: str, is_covered: bool, tmp_
     assert new.is_covered_by(old) == is_covered
 
 
+@pytest.mark.parametrize(
+    ("approved", "is_covered"),
+    [("mark unknown\nafter 1", True), ("mark unknown\nafter 2", False), ("before 0\nafter 1", False)],
+)
+def test_a_file_whose_state_has_become_known_needs_no_new_approval(
+    approved: str, is_covered: bool, tmp_path: Path
+) -> None:
+    change = "change files file /etc/site.key\nmark conditional"
+    old, new = make_plan(f"{change}\n{approved}"), make_plan(f"{change}\nbefore none\nafter 1")
+    (tmp_path / "old").write_bytes(old.content)
+    (tmp_path / "new").write_bytes(new.content)
+    assert run_runtime(f"is_plan_covered {tmp_path}/new {tmp_path}/old || echo asks") == (
+        "" if is_covered else "asks\n"
+    )
+    assert new.is_covered_by(old) == is_covered
+
+
 def test_plans_and_receipts_agree_on_the_steps_that_change_logins() -> None:
     plan = make_plan(mark("\n".join(f"change {step} command true" for step in load_step_metadata())))
     assert {change.step for change in plan.changes if "changes-logins" in change.marks} == LOGIN_STEPS
