@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d92f11d46231ef08f3b9514eec0d1bc0231a55a33428633826bfeff2c11aa440'
+digest='0671a55855993621658d9ac0f0d5f9629100bfee7af8dea5a59e9682b8a5f059'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -7867,7 +7867,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet adf8dc572b6e3f1f827a49e80da2aa2ee2e8e68217af08610b88bcc566e7a9c2
+# RUNTIME 0.16.0 etcnet e27f3f963b2fe31d150188512bb819dbfe4c0f8228493417d62724975ba801e4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -15498,7 +15498,7 @@ has_mark() {
 }
 
 # is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
-# conditional change.
+# conditional change, or without the earlier state that was still unknown.
 is_plan_covered() {
     awk '
         # Such a line ends the previous change, whose lines are in "change". The first file is the approved plan.
@@ -15506,7 +15506,10 @@ is_plan_covered() {
             if (FILENAME == ARGV[1]) approved[change]
             else if (change ~ /^change / && !(change in approved)) exit 1
             change = ""
+            heading = $0
         }
+        FILENAME == ARGV[1] && $0 == "mark unknown" { is_unknown[heading] }
+        /^before / && heading in is_unknown { next }
         /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
         $0 != "" { change = change $0 "\n" }' "$2" "$1"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='76fefbfc0762cd9af42bbb170a40df1ba2f9f9b3165b4a947275cedcae0a8c65'
+digest='11efbd92f0363628d013a9a0061cadaa4efd4072e4d14bd8320947365dbd5f45'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5913,7 +5913,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet adf8dc572b6e3f1f827a49e80da2aa2ee2e8e68217af08610b88bcc566e7a9c2
+# RUNTIME 0.16.0 etcnet e27f3f963b2fe31d150188512bb819dbfe4c0f8228493417d62724975ba801e4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13544,7 +13544,7 @@ has_mark() {
 }
 
 # is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
-# conditional change.
+# conditional change, or without the earlier state that was still unknown.
 is_plan_covered() {
     awk '
         # Such a line ends the previous change, whose lines are in "change". The first file is the approved plan.
@@ -13552,7 +13552,10 @@ is_plan_covered() {
             if (FILENAME == ARGV[1]) approved[change]
             else if (change ~ /^change / && !(change in approved)) exit 1
             change = ""
+            heading = $0
         }
+        FILENAME == ARGV[1] && $0 == "mark unknown" { is_unknown[heading] }
+        /^before / && heading in is_unknown { next }
         /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
         $0 != "" { change = change $0 "\n" }' "$2" "$1"
 }

@@ -24,7 +24,7 @@ _ANSWERS = {
 }
 _SHELL = "env 'PS1=[status $?]# ' bash --norc --noediting"
 # script provides a terminal of the node's own. A bind mount gives it the name of a virtual console.
-_ON_TTY9 = f'touch /dev/tty9 && mount --bind "$(tty)" /dev/tty9 && exec {_SHELL} <>/dev/tty9 >&0 2>&0'
+_ON_TTY9 = f'touch /dev/tty9; umount -ql /dev/tty9; mount -B "$(tty)" /dev/tty9 && exec {_SHELL} <>/dev/tty9 >&0 2>&0'
 
 
 class Console(Terminal):

@@ -404,7 +404,7 @@ has_mark() {
 }
 
 # is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
-# conditional change.
+# conditional change, or without the earlier state that was still unknown.
 is_plan_covered() {
     awk '
         # Such a line ends the previous change, whose lines are in "change". The first file is the approved plan.
@@ -412,7 +412,10 @@ is_plan_covered() {
             if (FILENAME == ARGV[1]) approved[change]
             else if (change ~ /^change / && !(change in approved)) exit 1
             change = ""
+            heading = $0
         }
+        FILENAME == ARGV[1] && $0 == "mark unknown" { is_unknown[heading] }
+        /^before / && heading in is_unknown { next }
         /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
         $0 != "" { change = change $0 "\n" }' "$2" "$1"
 }

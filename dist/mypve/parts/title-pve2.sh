@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='76fefbfc0762cd9af42bbb170a40df1ba2f9f9b3165b4a947275cedcae0a8c65'
+digest='11efbd92f0363628d013a9a0061cadaa4efd4072e4d14bd8320947365dbd5f45'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

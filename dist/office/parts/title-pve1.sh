@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0a70868185b7f134c57af4a142f619637d768abf4bdf81868b7f181fc133e59e'
+digest='6c18d52691d0d696bcb7a159472aa25d069a019ba909134133140a35e28dde73'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
