@@ -211,7 +211,7 @@ def _format_footer(report: DiffReport) -> list[str]:
     if report.runbook:
         lines.append(_format("manual_steps_needed", call=report.runbook))
     if code:
-        lines += format_code_changes(code, report.after)
+        lines += format_code_changes(code)
     return lines
 
 

@@ -13,13 +13,13 @@ from pvegen.support.versions import parse_version
 _format = partial(catalogue.format_message, "review")
 
 
-def format_code_changes(code: CodeChanges, file: str) -> list[str]:
-    """Returns lines that say which code has changed, and how to compare it. `file` is the description."""
+def format_code_changes(code: CodeChanges) -> list[str]:
+    """Returns lines that say which code has changed, and how to compare it."""
     lines, parts = [], code.parts
     if code.version != __version__:
         key = "newer_pvegen" if _is_downgrade(code) else "other_pvegen"
         lines.append(_format(key, version=code.version, this=__version__))
-        lines.append(_format("compare_code", file=file))
+        lines.append(_format("compare_code"))
         if not _is_downgrade(code) and list_required_actions(code.version, __version__) is None:
             lines.append(_format("no_changelog"))
     else:

@@ -1,6 +1,7 @@
 """Parses and formats the record: a JSON file on each node that says who has applied which settings, and when.
 
-`pvegen apply` writes it, so that later commands can tell what has changed since. docs/reference/pull.md has the format.
+`pvegen apply` writes it, so that later commands can tell what has changed since.
+docs/development/records.md has the format.
 `settings` are the values of a description by table, object and key, such as
 settings["user"]["user/anna@pve"]["enable"]. Times are Unix timestamps.
 """

@@ -83,7 +83,7 @@ def test_the_report_names_the_direction_and_the_actions(tmp_path: Path, version:
         workstation.run_pvegen("diff", "--format", form, cwd=tmp_path).stdout for form in ("text", "markdown", "json")
     )
     assert has_command_message(text, "review", key, version=version, this=__version__)
-    assert has_command_message(text, "review", "compare_code", file="cluster.toml")
+    assert has_command_message(text, "review", "compare_code")
     assert json.loads(data)["old_pvegen"] == version
     for report in (text, markdown, data):
         assert ("expected_votes" in report) == (key == "other_pvegen")
