@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0671a55855993621658d9ac0f0d5f9629100bfee7af8dea5a59e9682b8a5f059'
+digest='ea74b1b1d40c076379ec24a305c1b9fcbd51b16dd0054b010208ab50103d7fab'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -4825,7 +4825,7 @@ print_object_values() {
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 8f34c0c6d7104296e21749c4ef68804faedf5bf403ee09d6298d3049b01e77ff
+# CHAPTER orphaned-guests 9aa5306d345a219c7b4dc897d30d707c8408ed85c78d1d02328e7570b730ffde
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -4848,10 +4848,8 @@ report_orphaned_guests() {
 # member again, only it reports the guest, because it knows the state of its storages.
 advise_on_orphan() {
     if [ "$2" = "$node" ]; then
-        if [ -z "${has_storage_status:-}" ]; then
-            # shellcheck disable=SC2046 # IDs have no blanks
-            storages_are_active $(read_storages | cut -d ' ' -f 1)
-        fi
+        # shellcheck disable=SC2046 # IDs have no blanks
+        read_storage_states $(read_storages | cut -d ' ' -f 1)
         orphan_task=$(print_orphan_return "$1")
     elif is_word "$2" "$member_nodes"; then
         return 0
@@ -6301,10 +6299,10 @@ save_unsafe_keys() {
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 190a94cb558df0328056a175392f243a9c6463c0fee58e1ec86c8d653bd6a64f
+# CHAPTER storage-health d69aeb44c04a2e5893be129ed0a5326bc7b886640e6b1f522d38cc47cba1d98e
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
-# is meant to be written to. Call storages_are_active first.
+# is meant to be written to. Call read_storage_states first.
 expect_usable_storage() {
     if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
@@ -6326,7 +6324,7 @@ expect_usable_storage() {
 # expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if ! is_verifying; then return 0; fi
-    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    read_storage_states "$@"
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
@@ -6354,7 +6352,7 @@ report_other_storages() {
     # shellcheck disable=SC2046 # IDs have no blanks
     set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
         $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
-    if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    if [ "$#" -gt 0 ]; then read_storage_states "$@"; fi
     for storage_id in "$@"; do
         if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
@@ -6381,6 +6379,11 @@ report_inactive_storage() {
         fail_or_warn health --fault "health.inactive|id=$1" "storage $1 is inactive on this node, but has disks of these guests: ${disk_owners% }" '' \
             'They cannot start. Repair the storage; for the cause, see: pvesm status'
     fi
+}
+
+# read_storage_states ID...: sets $storages_now, unless pvesm has already answered. It lists all storages at once.
+read_storage_states() {
+    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='11efbd92f0363628d013a9a0061cadaa4efd4072e4d14bd8320947365dbd5f45'
+digest='71e388b008010b8b0146cb1c703b2ea6d226f984933d2bf42891e8ad9b647f21'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3618,7 +3618,7 @@ is_api_port_rejected() {
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 8f34c0c6d7104296e21749c4ef68804faedf5bf403ee09d6298d3049b01e77ff
+# CHAPTER orphaned-guests 9aa5306d345a219c7b4dc897d30d707c8408ed85c78d1d02328e7570b730ffde
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -3641,10 +3641,8 @@ report_orphaned_guests() {
 # member again, only it reports the guest, because it knows the state of its storages.
 advise_on_orphan() {
     if [ "$2" = "$node" ]; then
-        if [ -z "${has_storage_status:-}" ]; then
-            # shellcheck disable=SC2046 # IDs have no blanks
-            storages_are_active $(read_storages | cut -d ' ' -f 1)
-        fi
+        # shellcheck disable=SC2046 # IDs have no blanks
+        read_storage_states $(read_storages | cut -d ' ' -f 1)
         orphan_task=$(print_orphan_return "$1")
     elif is_word "$2" "$member_nodes"; then
         return 0
@@ -4405,10 +4403,10 @@ record_san_paths() {
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 190a94cb558df0328056a175392f243a9c6463c0fee58e1ec86c8d653bd6a64f
+# CHAPTER storage-health d69aeb44c04a2e5893be129ed0a5326bc7b886640e6b1f522d38cc47cba1d98e
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
-# is meant to be written to. Call storages_are_active first.
+# is meant to be written to. Call read_storage_states first.
 expect_usable_storage() {
     if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
@@ -4430,7 +4428,7 @@ expect_usable_storage() {
 # expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if ! is_verifying; then return 0; fi
-    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    read_storage_states "$@"
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
@@ -4458,7 +4456,7 @@ report_other_storages() {
     # shellcheck disable=SC2046 # IDs have no blanks
     set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
         $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
-    if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    if [ "$#" -gt 0 ]; then read_storage_states "$@"; fi
     for storage_id in "$@"; do
         if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
@@ -4485,6 +4483,11 @@ report_inactive_storage() {
         fail_or_warn health --fault "health.inactive|id=$1" "storage $1 is inactive on this node, but has disks of these guests: ${disk_owners% }" '' \
             'They cannot start. Repair the storage; for the cause, see: pvesm status'
     fi
+}
+
+# read_storage_states ID...: sets $storages_now, unless pvesm has already answered. It lists all storages at once.
+read_storage_states() {
+    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit

@@ -2,7 +2,7 @@
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
 # CHAPTER orphaned-guests {{ digest }}
-{!# storages_are_active is called only to load the states for has_storage_state; old versions print 1 for "active".
+{!# read_storage_states loads the states for has_storage_state; old versions print 1 for "active".
     read_ha_resources prints lines such as "vm:100 ignored -". #!}
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
@@ -26,10 +26,8 @@ report_orphaned_guests() {
 # member again, only it reports the guest, because it knows the state of its storages.
 advise_on_orphan() {
     if [ "$2" = "$node" ]; then
-        if [ -z "${has_storage_status:-}" ]; then
-            # shellcheck disable=SC2046 # IDs have no blanks
-            storages_are_active $(read_storages | cut -d ' ' -f 1)
-        fi
+        # shellcheck disable=SC2046 # IDs have no blanks
+        read_storage_states $(read_storages | cut -d ' ' -f 1)
         orphan_task=$(print_orphan_return "$1")
     elif is_word "$2" "$member_nodes"; then
         return 0

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 8f34c0c6d7104296e21749c4ef68804faedf5bf403ee09d6298d3049b01e77ff
+# CHAPTER orphaned-guests 9aa5306d345a219c7b4dc897d30d707c8408ed85c78d1d02328e7570b730ffde
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -24,10 +24,8 @@ report_orphaned_guests() {
 # member again, only it reports the guest, because it knows the state of its storages.
 advise_on_orphan() {
     if [ "$2" = "$node" ]; then
-        if [ -z "${has_storage_status:-}" ]; then
-            # shellcheck disable=SC2046 # IDs have no blanks
-            storages_are_active $(read_storages | cut -d ' ' -f 1)
-        fi
+        # shellcheck disable=SC2046 # IDs have no blanks
+        read_storage_states $(read_storages | cut -d ' ' -f 1)
         orphan_task=$(print_orphan_return "$1")
     elif is_word "$2" "$member_nodes"; then
         return 0

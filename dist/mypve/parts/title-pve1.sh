@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0671a55855993621658d9ac0f0d5f9629100bfee7af8dea5a59e9682b8a5f059'
+digest='ea74b1b1d40c076379ec24a305c1b9fcbd51b16dd0054b010208ab50103d7fab'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -2,10 +2,10 @@
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 190a94cb558df0328056a175392f243a9c6463c0fee58e1ec86c8d653bd6a64f
+# CHAPTER storage-health d69aeb44c04a2e5893be129ed0a5326bc7b886640e6b1f522d38cc47cba1d98e
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
-# is meant to be written to. Call storages_are_active first.
+# is meant to be written to. Call read_storage_states first.
 expect_usable_storage() {
     if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
@@ -27,7 +27,7 @@ expect_usable_storage() {
 # expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if ! is_verifying; then return 0; fi
-    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    read_storage_states "$@"
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
@@ -55,7 +55,7 @@ report_other_storages() {
     # shellcheck disable=SC2046 # IDs have no blanks
     set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
         $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
-    if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    if [ "$#" -gt 0 ]; then read_storage_states "$@"; fi
     for storage_id in "$@"; do
         if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
@@ -82,6 +82,11 @@ report_inactive_storage() {
         fail_or_warn health --fault "health.inactive|id=$1" "storage $1 is inactive on this node, but has disks of these guests: ${disk_owners% }" '' \
             'They cannot start. Repair the storage; for the cause, see: pvesm status'
     fi
+}
+
+# read_storage_states ID...: sets $storages_now, unless pvesm has already answered. It lists all storages at once.
+read_storage_states() {
+    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6c18d52691d0d696bcb7a159472aa25d069a019ba909134133140a35e28dde73'
+digest='1fa7d891e1384973c81c192b1d76170cfdae6207cd13716d3c952fcc948f6a9f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

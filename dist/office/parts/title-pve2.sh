@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e7ecbae3d9fe9c21fc8f3450fed789ae652c276d1d557f922f82012a6e1b1576'
+digest='63c06493b6dc941f40f499591fc30c39d254a5a8d16154fd8bd1d031804b856c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -7,6 +7,7 @@ from bench.node import trace_script
 from sandbox import Sandbox
 
 from scripts import support
+from scripts.disks_support import format_pool_table, install_mock_disks
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
@@ -29,3 +30,19 @@ def test_a_check_of_a_finished_node_runs_few_commands(target: str) -> None:
         program = "rpm" if target.startswith("alt") else "dpkg-query"
         assert sum(words[0] == program and "pve-manager" in words for words in commands) == 1
         assert sum(words[:2] == ["systemctl", "show"] for words in commands) == 1
+
+
+def test_verify_asks_once_for_the_storages_of_all_steps() -> None:
+    tables = format_pool_table("lvmthin", "thin-a", "a")
+    tables += '[[storage]]\nid = "dumps"\ntype = "dir"\npath = "/srv/dumps"\ncontent = ["backup"]\n'
+    tables += '[[backup]]\nid = "nightly"\nstorage = "dumps"\ntime = "21:00"\n'
+    with Sandbox("pve-9", "pve1") as box:
+        install_mock_disks(box, "a")
+        box.put(support.PLACE, support.build(support.ONE.format(target="pve-9") + tables)["pve1"])
+        support.apply(box).expect(0)
+        box.forget_calls()
+        support.run(box, "check").expect(0)
+        output = support.run(box, "verify").expect(0).stdout
+        calls = [words for program in SLOW_PROGRAMS for words in box.calls(program)]
+    assert calls == [["pvesm", "status"]]
+    assert all(f"storage {name} is active" in output for name in ("thin-a", "dumps"))

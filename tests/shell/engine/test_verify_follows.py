@@ -27,5 +27,5 @@ def test_storages_and_rules_are_tested_unless_verify_would_repeat_it(
         expect_storages data
         report_enabled_firewall
     """
-    output = run_runtime(read_chapters("storages", "firewall") + commands)
+    output = run_runtime(read_chapters("storages", "storage-health", "firewall") + commands)
     assert output.split() == tested.split()
