@@ -40,7 +40,8 @@ class SourceMarks(Extension):
 def _mark_lines(text: str, snippet: str | None, first_number: int) -> str:
     *complete_lines, rest = text.split("\n")
     marked = [line + _format_source_mark(snippet, number) for number, line in enumerate(complete_lines, first_number)]
-    if rest.strip():
+    # An indentation is marked too, because the rest of that line may consist of values.
+    if rest.strip() or (rest and complete_lines):
         rest += _format_source_mark(snippet, first_number + len(complete_lines))
     return "\n".join([*marked, rest])
 

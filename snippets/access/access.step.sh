@@ -36,8 +36,8 @@ step_access() {
 {% endfor %}
     want_realm_thing {{ "realm/" ~ realm.name }} {{ realm.create }} {{ realm.change }} \
         {{ "type=" ~ realm.type }}{{ " " | sh if realm.fixed }}{{ realm.fixed }} \
-        --{% for row in realm.has | rows %}{% if not loop.first %} \
-       {% endif %} {{ row }}{% endfor %}
+        --{% for row in realm.has | rows %} \
+        {{ row }}{% endfor %}
 
 {% endfor %}
 {% for name in secrets %}
