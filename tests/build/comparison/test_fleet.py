@@ -140,15 +140,19 @@ def test_a_damaged_report_or_build_hides_no_other(copy: Fleet) -> None:
 def test_access_is_unknown_unless_the_receipts_and_git_show_it(copy: Fleet) -> None:
     write_report(copy.folder, "site1", call="check", status=2)
     write_report(copy.folder, "site2", more=["access account/carl"])
+    write_report(copy.folder, "site5", more=["part time"])
+    shutil.rmtree(copy.folder / "dist" / "site6")
     with open(copy.folder / "site4.toml", "a") as description:
         description.write('[[user]]\nname = "dora@pve"\n')
     shutil.rmtree(copy.folder / ".git")
 
-    rows = copy.read_rows("site1.report", "site2.report", "site4.report", "site7.report")
+    rows = copy.read_rows(*(f"site{number}.report" for number in (1, 2, 4, 5, 6, 7)))
     assert {name: (row["access"], row["is_access_known"]) for name, row in rows.items()} == {
         "site1": ([], False),
         "site2": (["account/carl"], True),
         "site4": ([], False),
+        "site5": ([], False),
+        "site6": ([], False),
         "site7": ([], False),
     }
 
@@ -175,6 +179,26 @@ def test_an_account_that_only_one_node_loses_counts_as_a_removal(copy: Fleet) ->
     commit_all(copy.folder)
 
     assert copy.read_rows("site1.report", "site2.report")["site1"]["access"] == ["account/anna"]
+
+
+@pytest.mark.parametrize(
+    ("exception", "deleted"),
+    [
+        ("account/anna", "sudo = true\n"),
+        ("acl/*", '[[acl]]\npath = "/"\ngroups = ["admins"]\nroles = ["Administrator"]\n'),
+    ],
+    ids=["owner", "name"],
+)
+def test_excepted_access_does_not_count_as_a_removal(copy: Fleet, exception: str, deleted: str) -> None:
+    people = copy.folder / "common" / "people.toml"
+    text = people.read_text().replace("[exclusive]\n", f'[exclusive]\nexcept = ["{exception}"]\n')
+    assert deleted in text
+    people.write_text(text.replace(deleted, ""))
+    assert copy.run("build", "--no-lint", "site1.toml").returncode == 0
+    commit_all(copy.folder)
+
+    row = copy.read_rows("site1.report", "site2.report")["site1"]
+    assert (row["access"], row["is_access_known"]) == ([], True)
 
 
 def test_a_renamed_cluster_is_not_reviewed_as_a_new_one(copy: Fleet) -> None:

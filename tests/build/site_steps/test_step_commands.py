@@ -131,6 +131,7 @@ def test_any_command_is_accepted_where_check_does_not_run_it(tmp_path: Path, pla
         "awk '{ print $1,\n $2 | \"sh\" }' /a",
         "awk -f /a",
         "find /a -name b -delete",
+        r"find /a \-delete",
         "sort -o /a /a",
         "uniq /a /b",
         "sysctl vm.swappiness=1",

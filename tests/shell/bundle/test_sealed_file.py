@@ -72,7 +72,7 @@ def offer(console: Console, names: str, *typed: str, setup: str = "") -> ShellRe
 def test_one_key_gives_each_node_its_values_and_no_argument_or_file_has_them(console: Console) -> None:
     names = "user/anna@pve storage/nas account/bob file/etc/token certificate subscription token/anna@pve!ci"
     result = offer(console, names, format_key(KEY).lower())
-    assert result.status == 0
+    assert result.status == 0 and "could not be set" not in result.output
     assert console.list_events() == [
         "key prompt",
         "pve1 user/anna@pve secret-of-anna",

@@ -42,3 +42,10 @@ def test_a_command_is_skipped_if_it_needs_the_removed_file_or_program(
 def test_a_command_may_name_a_file_that_has_an_original(tmp_path: Path, before: str) -> None:
     code = f'path=/etc/site; {before}; can_repeat_command "$path" "cp $path /etc/copy"'
     assert ShellRunner(tmp_path).run(code).status == 0
+
+
+@pytest.mark.parametrize(("command", "outcome"), [("cat", "requested"), ("cat /etc/site", "skipped")])
+def test_the_undo_requests_only_a_command_that_can_run(tmp_path: Path, command: str, outcome: str) -> None:
+    stubs = "is_undo_declined() { false; }; note_warning() { echo skipped; }; request_undo() { echo requested; false; }"
+    result = ShellRunner(tmp_path).run(f"call=apply; {stubs}; undo_file_command /etc/site '{command}'")
+    assert result.output == f"{outcome}\n"
