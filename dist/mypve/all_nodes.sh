@@ -1821,7 +1821,8 @@ function summarize_change(    section, i) {
 
 function summarize_routine_change() {
     if ((PlanCount, "irreversible", "", get_step_title()) in IsSummarized) return # a part of the creation or the join
-    if (Part == "long") add_once("routine", ": " get_step_title() ": ", get_change_name())
+    if (Part == "long" && get_change_name() != get_step_title())
+        add_once("routine", ": " get_step_title() ": ", get_change_name())
     else add_once("routine", ": ", get_step_title())
 }
 

@@ -88,6 +88,12 @@ def test_every_form_has_every_change_and_shortens_no_critical_one(tmp_path: Path
         assert subject in "\n".join(shortest)
 
 
+def test_a_change_with_the_name_of_its_step_is_named_once(tmp_path: Path) -> None:
+    change = "change install command apt-get\ntitle packages: install tmux"
+    plans = write_plans(tmp_path, [change], header="step install packages\n")
+    assert summarize(plans, "long") == ["routine:", "  pve1: packages"]
+
+
 def test_the_shortest_form_keeps_warnings_and_side_effects(tmp_path: Path) -> None:
     header = (
         'warning watch: ends\nnote a\nremoval job/all: the only job\nremoval acl/x\nkeep Set:\nexcept = ["job/all"]\n'
