@@ -145,6 +145,13 @@ def test_the_retention_of_vzdump_conf_is_the_last_resort(tmp_path: Path) -> None
     assert list_losses(shell, "want_job a storage=local node=pve1 vmid=100") == ["1"]
 
 
+def test_an_unreadable_vzdump_conf_makes_the_count_unknown(tmp_path: Path) -> None:
+    shell = make_node(tmp_path)
+    shell.write("/etc/vzdump.conf", "prune-backups: keep-last=9\n")
+    shell.fail("cat", "*/vzdump.conf")
+    assert list_losses(shell, "want_job a storage=local node=pve1 vmid=100") == [UNKNOWN]
+
+
 @pytest.mark.parametrize(
     ("online", "login", "losses"),
     [(1, "echo 'prune-backups: keep-last=6'", ["4"]), (1, "exit 0", []), (1, "exit 255", ["1"]), (0, "exit 0", ["1"])],
