@@ -172,6 +172,21 @@ def test_an_expiry_or_a_keys_new_options_count_as_a_removal(copy: Fleet) -> None
     assert not copy.read_rows("site1.report", "site2.report")["site2"]["is_access_known"]
 
 
+def test_a_key_that_loses_its_options_is_no_removal(copy: Fleet) -> None:
+    people = copy.folder / "common" / "people.toml"
+    text = people.read_text()
+    people.write_text(text.replace('["ssh-ed25519', '["restrict ssh-ed25519'))
+    assert copy.run("build", "--no-lint", "site1.toml").returncode == 0
+    commit_all(copy.folder)
+    write_report(copy.folder, "site1")
+    people.write_text(text)
+    assert copy.run("build", "--no-lint", "site1.toml").returncode == 0
+    commit_all(copy.folder)
+
+    row = copy.read_rows("site1.report", "site2.report")["site1"]
+    assert (row["verdict"], row["access"], row["is_access_known"]) == ("incomplete", [], True)
+
+
 def test_an_account_that_only_one_node_loses_counts_as_a_removal(copy: Fleet) -> None:
     people = copy.folder / "common" / "people.toml"
     people.write_text(people.read_text().replace('name = "anna"\n', 'name = "anna"\nnodes = ["site1-1"]\n'))

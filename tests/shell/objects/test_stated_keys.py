@@ -67,6 +67,12 @@ def test_a_files_deleted_attribute_is_judged_by_the_access_that_it_gives(
     assert run(tmp_path, "verify", f"{judge} '' ''") == [f"stated.unsafe|subject=/file|key={unsafe}"] * bool(unsafe)
 
 
+@pytest.mark.parametrize(("call", "outcome"), [("verify", "failure"), ("apply", "task")])
+def test_an_unsafe_value_fails_verify_and_is_a_task_of_apply(tmp_path: Path, call: str, outcome: str) -> None:
+    stubs = "failed() { echo failure; }; report_task() { echo task; }"
+    assert run(tmp_path, call, f"{stubs}; report_unsafe_value zfs/a sync disabled") == [outcome]
+
+
 def test_the_record_ends_only_once_the_node_has_a_safe_value(tmp_path: Path) -> None:
     judge = "expect_stated_key zfs/{} dataset.sync '{}' echo {}\n"
     run(tmp_path, "apply", judge.format("a", "disabled", "standard") + judge.format("b", "disabled", "standard"))
