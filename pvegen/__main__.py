@@ -3,8 +3,6 @@
 The rest of the package is imported inside `main`, so that Ctrl-C during start-up prints no traceback.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 

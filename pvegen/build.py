@@ -7,8 +7,6 @@ A part holds either one node's own code or shared code, such as an optional shel
 dropped if the previous build's description had it, and the new one does not.
 """
 
-from __future__ import annotations
-
 import hashlib
 import shlex
 import sys

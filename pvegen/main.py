@@ -1,7 +1,5 @@
 """The command line: lists the commands and dispatches to their modules in `pvegen.commands`."""
 
-from __future__ import annotations
-
 import gc
 import os
 import sys

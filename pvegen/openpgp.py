@@ -1,7 +1,5 @@
 """Reads the signing key of an APT repository, and converts it to the forms that scripts write (RFC 9580)."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re
@@ -19,7 +17,7 @@ def armor_public_keys(data: bytes) -> str | None:
     try:
         packets = convert_to_binary(data)
         tags = [tag for tag, _ in _list_packets(packets)]
-    except (ValueError, IndexError):
+    except ValueError, IndexError:
         return None
     if tags[:1] != [_PUBLIC_KEY] or not _PUBLIC_TAGS.issuperset(tags):
         return None

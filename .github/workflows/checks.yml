@@ -25,12 +25,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: ${{ inputs.timeout-minutes }}
     container:
-      image: debian:12
+      image: python:3.15-bookworm
       # The tests create mount and network namespaces, and boot nodes in systemd-nspawn. Overlay mounts need volumes.
       options: --privileged --init --volume /tmp
     steps:
-      - name: Install git and Python
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3 python3-venv
       - uses: actions/checkout@v4
         with:
           # The compatibility tests build with earlier releases from the history.

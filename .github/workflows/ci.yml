@@ -17,11 +17,7 @@ jobs:
 
   # Unlike .ci/run, this installs the newest packages, as a new user does.
   python:
-    name: quick tests on Python ${{ matrix.python }}
-    strategy:
-      fail-fast: false
-      matrix:
-        python: ["3.11", "3.12", "3.13", "3.14"]
+    name: quick tests with the newest packages
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
@@ -30,5 +26,5 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-python@v5
         with:
-          python-version: ${{ matrix.python }}
+          python-version-file: pyproject.toml
       - run: python -m venv .venv && .venv/bin/pip install -q '.[test]' && .venv/bin/pytest

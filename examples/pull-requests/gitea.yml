@@ -14,7 +14,7 @@ env:
   FORGE: gitea
 jobs:
   review:
-    # The label of a runner whose jobs have git, and Python 3.11 or later with venv.
+    # The label of a runner whose jobs have git, and Python 3.15 or later with venv.
     runs-on: ubuntu-latest
     steps:
       - name: Check out

@@ -20,6 +20,9 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.15"
       - name: Review
         run: sh ci/review.sh "origin/${GITHUB_BASE_REF:-$GITHUB_REF_NAME}" cluster.toml
       - name: Comment

@@ -1,7 +1,7 @@
 # For GitLab: .gitlab-ci.yml
 cluster:
-  # An image with git, and Python 3.11 or later with venv.
-  image: registry.example.org/python:3.11
+  # An image with git, and Python 3.15 or later with venv.
+  image: registry.example.org/python:3.15
   variables:
     PVEGEN: https://files.example.org/wheels/pvegen-VERSION-py3-none-any.whl
     FORGE: gitlab

@@ -1,7 +1,5 @@
 """Bundles: all files for the nodes of one cluster in one tar archive or ISO image, with a signature."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen.messages import catalogue

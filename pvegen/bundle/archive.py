@@ -4,8 +4,6 @@ After unpacking, the files are packed again and compared with the input. This de
 or the padding.
 """
 
-from __future__ import annotations
-
 import io
 import tarfile
 

@@ -1,7 +1,5 @@
 """Reads the runbook of a change, which a bundle can carry beside the built files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pvegen.bundle import make_bundle_error

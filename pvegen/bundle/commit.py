@@ -4,8 +4,6 @@ A bundle is the archive that carries a build's scripts to air-gapped nodes. The 
 checksums, and the custom snippets (shell templates) that were used.
 """
 
-from __future__ import annotations
-
 import subprocess
 import time
 from pathlib import Path
@@ -73,7 +71,7 @@ def _match_commit(manifest: Manifest, folder: Path) -> _Commit:
             warning = _explain_other_scripts(repository, manifest)
         # A change is as new as its merge or rebase, which keep the author's date.
         head = read_git_output(repository, "rev-list", "--no-walk", "--timestamp", "--ignore-missing", "HEAD", "--")
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return _Commit()
     if not head:
         return _Commit(warning=warning)
@@ -123,7 +121,7 @@ def _find_local_build(repository: Path, manifest_path: str) -> Manifest | None:
     top = repository / read_git_output(repository, "rev-parse", "--show-cdup").strip()
     try:
         local = parse_manifest((top / folder / COMPLETE_MANIFEST).read_text("utf-8"))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     is_of_head = local.belongs_to(lambda name: run_git(repository, "cat-file", "blob", f"HEAD:{folder}{name}").stdout)
     return local if is_of_head else None

@@ -1,7 +1,5 @@
 """Reads the files to bundle from a build output folder, and verifies them against manifest.toml."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 from typing import NamedTuple

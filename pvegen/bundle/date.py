@@ -1,7 +1,5 @@
 """The signed date, which follows a bundle's signature in FILE.sig (docs/reference/description/bundle.md)."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 import time

@@ -1,7 +1,5 @@
 """Reads bundle files, and writes files atomically."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shutil

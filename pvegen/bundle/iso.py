@@ -1,7 +1,5 @@
 """Packs a bundle as an ISO image, for virtual media (docs/development/decisions/iso.md)."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import re

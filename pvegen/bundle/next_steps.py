@@ -1,7 +1,5 @@
 """The next steps that `pvegen bundle` and `pvegen sign` print."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 It is written beside the archive, because a file inside cannot vouch for it. Its text is runbook/templates/visit.j2.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Sequence
 from pathlib import Path

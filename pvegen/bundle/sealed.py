@@ -4,8 +4,6 @@ The construction is that of the copies of /etc/pve (docs/reference/copies.md), s
 `decrypt_copy`. snippets/all_nodes/sealed.sh reads the text inside, and tests the key's check digit.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import hmac

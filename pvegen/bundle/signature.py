@@ -4,8 +4,6 @@ The signature format (PROTOCOL.sshsig in the OpenSSH source) is parsed only to i
 any extra bytes in the armour.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import os

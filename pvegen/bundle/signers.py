@@ -1,7 +1,5 @@
 """Signs a bundle with one of the keys that its description lists in [bundle]."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

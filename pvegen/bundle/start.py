@@ -1,7 +1,5 @@
 """Generates START-HERE.txt, which says where the instructions are. It repeats none of them."""
 
-from __future__ import annotations
-
 import textwrap
 
 from pvegen.bundle import format_bundle_message as _format

@@ -1,7 +1,5 @@
 """`pvegen answer`: writes answer files for the Proxmox VE installer."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """`pvegen apply`: builds, plans, asks, applies, asks for missing secrets, and verifies."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

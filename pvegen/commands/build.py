@@ -1,7 +1,5 @@
 """`pvegen build`: compiles descriptions to node scripts."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`pvegen bundle`: packs each built cluster into one file for copying to its nodes."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections.abc import Sequence
@@ -101,7 +99,7 @@ def write_bundles(
 
     paths = [Path(place) if is_file_name else Path(place) / f"{bundle.cluster}.tar" for bundle in bundles]
     manifests = [read_manifest(bundle.cluster, bundle.files) for bundle in bundles]
-    commits = list(map(find_commit, manifests, folders)) if key else []
+    commits = list(map(find_commit, manifests, folders, strict=True)) if key else []
     seals = seal_bundles(bundles, seal_from, prompts=seal) if seal or seal_from else []
     sealed_files = {one.cluster: one.data for one in seals if one.data}
     outputs = _pack_bundle_files(bundles, paths, key, commits, sealed_files, iso=iso)
@@ -150,9 +148,9 @@ def _pack_bundle_files(
             if len(content) > archive.LARGEST:
                 raise make_bundle_error("too_large_to_write", path=name, size=len(content), limit=archive.LARGEST)
         if not key:
-            return list(map(_BundleFile, bundles, names, contents))
+            return list(map(_BundleFile, bundles, names, contents, strict=True))
         signatures = create_signature_files(list(zip(bundles, contents, commits, strict=True)), key)
-        return list(map(_BundleFile, bundles, names, contents, signatures))
+        return list(map(_BundleFile, bundles, names, contents, signatures, strict=True))
 
     archives = make_files(".tar", [archive.pack_tar(bundle) for bundle in bundles])
     if not iso:

@@ -1,7 +1,5 @@
 """`pvegen check`: reports all errors and warnings in descriptions."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Loads descriptions and reports their diagnostics, for all commands that read a description."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ A view is a loaded description. The baseline is the old side of the comparison, 
 operations, such as removing a node.
 """
 
-from __future__ import annotations
-
 import shlex
 import sys
 from collections.abc import Collection, Sequence

@@ -1,7 +1,5 @@
 """`pvegen explain`: explains a diagnostic code or a description key, or lists all codes."""
 
-from __future__ import annotations
-
 import re
 
 import click

@@ -1,7 +1,5 @@
 """`pvegen explain KEY`: prints the reference of a key or table, generated from the description model."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Mapping, Sequence

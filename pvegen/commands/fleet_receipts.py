@@ -1,7 +1,5 @@
 """`pvegen receipts` for several clusters: one row for each."""
 
-from __future__ import annotations
-
 import subprocess
 import time
 from collections.abc import Sequence
@@ -102,5 +100,5 @@ def _find_current_commit(folder: Path) -> str:
         if read_git_output(folder, "status", "--porcelain", "--", "."):
             return ""
         return read_git_output(folder, "log", "-1", "--no-show-signature", "--format=%h", "--", ".").strip()
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return ""

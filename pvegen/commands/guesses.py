@@ -1,7 +1,5 @@
 """Hints for the commands, options and arguments that users of other tools try first."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

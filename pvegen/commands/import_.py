@@ -1,7 +1,5 @@
 """`pvegen import`: creates a cluster description from the settings of running nodes."""
 
-from __future__ import annotations
-
 import sys
 import tomllib
 from collections.abc import Collection, Sequence

@@ -3,8 +3,6 @@
 A node's facts are the output of the probe, a read-only script that prints its settings.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Sequence
 from pathlib import Path

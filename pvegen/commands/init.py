@@ -1,7 +1,5 @@
 """`pvegen init`: creates a first description that builds without changes."""
 
-from __future__ import annotations
-
 import os
 import sys
 import tomllib

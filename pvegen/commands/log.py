@@ -1,7 +1,5 @@
 """`pvegen log`: prints the applies that the nodes have recorded."""
 
-from __future__ import annotations
-
 import click
 
 from pvegen.commands import options

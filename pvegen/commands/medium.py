@@ -1,7 +1,5 @@
 """`pvegen medium`: makes the medium for a cluster's next update from its report, or that for a first visit."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """Asks for the root password that nodes need to join a cluster through the API."""
 
-from __future__ import annotations
-
 from pvegen.commands.password import prompt_password
 from pvegen.remote import run_error, run_message
 from pvegen.remote.nodes import Cluster

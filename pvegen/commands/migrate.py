@@ -1,7 +1,5 @@
 """`pvegen migrate`: converts a description of format 1 or 2 to format 3."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

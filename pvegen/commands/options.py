@@ -1,7 +1,5 @@
 """Parameter types with shell completion, and the options that several commands share."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reads a password from the terminal or from standard input."""
 
-from __future__ import annotations
-
 import sys
 
 from pvegen.messages import errors
@@ -21,5 +19,5 @@ def prompt_password(question: str) -> str:
 
     try:
         return getpass.getpass(question)
-    except (KeyboardInterrupt, EOFError):
+    except KeyboardInterrupt, EOFError:
         raise errors.abort_prompt() from None

@@ -1,7 +1,5 @@
 """`pvegen plan`: builds a description and plans its nodes, or shows plans that were saved earlier."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """`pvegen probe`: prints the script that collects a node's current settings for `pvegen import`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection
 from pathlib import Path

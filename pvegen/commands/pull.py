@@ -1,7 +1,5 @@
 """`pvegen pull`: edits the description, so that it keeps what has changed in the cluster."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

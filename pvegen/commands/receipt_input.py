@@ -1,7 +1,5 @@
 """Reads the receipts and reports that `pvegen receipts` is given, and summarizes those of one cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple

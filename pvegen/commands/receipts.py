@@ -1,7 +1,5 @@
 """`pvegen receipts`: combines the receipts of all nodes into the status of the whole cluster."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from pathlib import Path

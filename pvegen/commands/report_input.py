@@ -1,7 +1,5 @@
 """Lets a command take the report of all_nodes.sh in place of a receipt, a plan or facts."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 `call` is the action, such as check or apply. Unlike `pvegen apply`, this command does not build first.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from dataclasses import replace
@@ -47,7 +45,7 @@ def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
         cluster = nodes.load_cluster(
             context.params.get("built") or find_only_built_folder(Path("dist")), hosts=(), create_ssh=Ssh
         )
-    except (OSError, errors.UserError):
+    except OSError, errors.UserError:
         return []
     return [(node.name, node.address) for node in cluster.nodes]
 

@@ -4,8 +4,6 @@ That library is the runtime. It depends on the nodes' network manager, such as e
 A chapter is an optional module of the library.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

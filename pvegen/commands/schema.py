@@ -1,7 +1,5 @@
 """`pvegen schema`: prints the JSON Schema of a description."""
 
-from __future__ import annotations
-
 import click
 
 from pvegen.commands import options

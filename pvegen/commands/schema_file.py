@@ -1,7 +1,5 @@
 """The JSON Schema beside a description. Editors use it if the description starts with the line `#:schema FILE`."""
 
-from __future__ import annotations
-
 import json
 import os
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Collects and seals the secrets for `pvegen bundle --seal` and `--seal-from`. They stay in memory."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """`pvegen secret`: builds the description, and sets one secret or all missing ones."""
 
-from __future__ import annotations
-
 import contextlib
 import sys
 from typing import Any

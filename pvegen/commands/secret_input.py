@@ -4,8 +4,6 @@ A secret's form is one "line", a "file", a "certificate" with its key, or a "tok
 says where the value goes: once to the "cluster", to all "nodes" that take it, or to a single "node".
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """`pvegen show`: prints an equivalent description with all derived values filled in."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

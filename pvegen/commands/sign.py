@@ -1,7 +1,5 @@
 """`pvegen sign`: signs bundles and prints the commands that verify them."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """`pvegen start`: builds the description, ends a planned stop, and verifies the nodes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click

@@ -1,7 +1,5 @@
 """`pvegen status`: builds the description, and compares each node's latest scheduled check with it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click

@@ -1,7 +1,5 @@
 """`pvegen stop`: builds the description, and powers off one node or the whole cluster."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click

@@ -3,8 +3,6 @@
 Such a pair of versions is a target, and each of its properties is a Fact. `site` is the folder of custom targets.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Sequence
 from functools import partial

@@ -4,8 +4,6 @@ A line is influenced by keys of the description, and by facts: the properties of
 `sets` the line determines its text. Any other one only decides whether the line is present.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from functools import partial

@@ -1,7 +1,5 @@
 """`pvegen update`: builds the description, and performs a rolling update."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

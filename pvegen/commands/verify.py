@@ -1,7 +1,5 @@
 """`pvegen verify`: builds the description, and verifies the nodes against it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click

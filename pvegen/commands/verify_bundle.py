@@ -1,7 +1,5 @@
 """`pvegen verify-bundle`: verifies a bundle's integrity and signature."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from pathlib import Path

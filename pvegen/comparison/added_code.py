@@ -1,7 +1,5 @@
 """Finds the shared code that a change of the description brings into a cluster's scripts, or takes out."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Lists the values of an added entry, so that a reviewer sees, for example, that a new account gets sudo."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.comparison.key_changes import KeyChange

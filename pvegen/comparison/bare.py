@@ -1,18 +1,12 @@
 """Reduces a description or a node to its membership and network. A new one is compared with that."""
 
-from __future__ import annotations
-
-from typing import TypeVar
-
 from pvegen.describe.model.declarations import Table
 from pvegen.document.source import Path
 from pvegen.tables import TABLES
 from pvegen.tables.keys import owns_path
 
-_Table = TypeVar("_Table", bound=Table)
 
-
-def omit_tables(table: _Table, path: Path = ()) -> _Table:
+def omit_tables[TableType: Table](table: TableType, path: Path = ()) -> TableType:
     """Returns a copy of the table at `path` in which all keys of `TABLES` have their defaults."""
     values = {}
     for name, key in table.KEYS.items():

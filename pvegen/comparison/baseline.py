@@ -5,8 +5,6 @@ they were built from (`stated`) and its checksum (`digest`). Each script is also
 in parts/node-NAME.sh, and parts/VERSION identifies the code that all nodes share.
 """
 
-from __future__ import annotations
-
 import hashlib
 import subprocess
 from collections.abc import Iterable, Mapping, Sequence
@@ -120,7 +118,7 @@ def find_committed_build(
             raise make_user_error("review", "unreadable_revision", what=f"{revision}:{place}", why=error) from error
         try:
             manifest = parse_manifest(textfile.decode_text(files[MANIFEST]))
-        except (KeyError, ValueError):
+        except KeyError, ValueError:
             continue
         return CommittedBuild(place, manifest, files, load_recorded_description(manifest, targets))
     return None

@@ -7,8 +7,6 @@ A built folder is the output of `pvegen build` for one cluster, such as dist/off
 of each file (`digests`), that of the description (`digest`), and a copy of the description's values (`stated`).
 """
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 from typing import NamedTuple

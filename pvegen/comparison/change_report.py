@@ -3,8 +3,6 @@
 In Markdown, free text from the description is always inline code or a code block. `quote` formats such a text.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@ A `Script` is not yet shell text: it has template values of its own, and a list 
 step differs if its values do. The usual risk is the one in the step's metadata file (see shell/steps.py).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

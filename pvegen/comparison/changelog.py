@@ -4,8 +4,6 @@ A release starts with "## VERSION (DATE)". Below its heading "### Action require
 further lines and nested items.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import NamedTuple

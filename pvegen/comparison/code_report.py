@@ -1,7 +1,5 @@
 """Formats the part of `pvegen diff` about script changes that the description did not cause, as after an upgrade."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen import __version__

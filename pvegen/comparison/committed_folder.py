@@ -4,8 +4,6 @@ Source files are the files that a description names, such as `source` in [[file]
 links and enforces the limits, and calls the methods here to access the files.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from functools import cached_property, lru_cache

@@ -9,8 +9,6 @@ the new description with its planned scripts. A dropped object, such as a user, 
 says whether it is removed from the cluster or stays.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -293,7 +291,7 @@ def _plan_scripts_or_fall_back(
     """
     try:
         return _plan_scripts_by_node(derive_cluster_settings(description), target)
-    except (ValueError, KeyError, StopIteration):
+    except ValueError, KeyError, StopIteration:
         return otherwise
 
 

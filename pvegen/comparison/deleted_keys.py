@@ -7,8 +7,6 @@ A backup job that loses its selection of guests covers all (WIDENED).
 A path names a key, as in ("user", 0, "comment").
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

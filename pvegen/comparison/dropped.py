@@ -11,8 +11,6 @@ The ID of a permission is PATH:HOLDER:ROLE, as in "/vms:@admins:PVEAdmin". That 
 membership GROUP:USER.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from pvegen.comparison.variants import copy_with_value

@@ -5,8 +5,6 @@ one file or one package. Each table declares in `OUTLINE.deletions` what happens
 fate. For example, the next apply undoes a file (UNDONE), but leaves a package installed (INSTALLED).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pvegen.describe.derivation.views import NodeView, View

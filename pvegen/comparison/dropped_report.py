@@ -7,8 +7,6 @@ the settings with which pvegen would remove it: the line `format = 3`, or the ob
 A line is a pair of its level of indentation and its text. Level 0 is a heading. `quote` formats a name or a command.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ The report of each cluster is split into items, such as one changed key. Equal i
 and the items of the same clusters form one section.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Any

@@ -33,8 +33,6 @@ For a new cluster, all nodes are in "added", and "changes" adds each node and ta
 For several descriptions, "clusters" lists one such object for each, with the name in "cluster".
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -8,8 +8,6 @@ A path, such as ("node", 1, "mtu"), leads to a key or an entry. In a key's decla
 holds a table, and `many` is true if it holds an array of tables.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator
 from typing import Any, Literal, NamedTuple

@@ -4,8 +4,6 @@ For example, a job without the option `mode` in jobs.cfg behaves like a [[backup
 belongs to the description, and an option to Proxmox VE. pve/defaults.toml lists the defaults of the options.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model.declarations import REQUIRED, Table

@@ -5,8 +5,6 @@ cluster carries advice on how to make pvegen remove it: with its `exclusive_tabl
 undescribed objects of these tables are removed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 

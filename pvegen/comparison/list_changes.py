@@ -1,7 +1,5 @@
 """Finds the items that a change of the description adds to a list, or removes from it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Corrects the changed steps of nodes whose `nic` setting was added or removed."""
 
-from __future__ import annotations
-
 from pvegen.comparison.changed_steps import NO_STEP
 from pvegen.compose import Script
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS

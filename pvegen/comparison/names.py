@@ -5,8 +5,6 @@ gets the name under which `pvegen plan` lists it, such as "user/anna@pve". Any o
 brackets, as in "node[pve2]".
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.comparison.key_changes import get_table_identifier

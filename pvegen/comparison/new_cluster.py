@@ -4,8 +4,6 @@ A bare node has only its basic settings, such as its name, network and cluster m
 and [[user]] are left out, so that the comparison reports them as added.
 """
 
-from __future__ import annotations
-
 from pvegen.comparison.bare import omit_tables
 from pvegen.comparison.compare import Change, Comparison, Effect, compare_clusters
 from pvegen.compose import Script, plan_node_scripts

@@ -1,7 +1,5 @@
 """Describes the nodes that a change adds, for `pvegen diff`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

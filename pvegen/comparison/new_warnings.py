@@ -4,8 +4,6 @@ An edit moves the lines and the entries below it. A warning is therefore identif
 message, and the name of the entry that it concerns, such as "user/anna@pve".
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

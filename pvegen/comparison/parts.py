@@ -13,8 +13,6 @@ Only these markers locate the sections, so other comments can be reworded freely
 below belong to released scripts, which never change.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Mapping

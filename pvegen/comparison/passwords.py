@@ -1,7 +1,5 @@
 """Masks the secrets in the old side of a comparison: passwords, and the texts of files that have become secret."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Any

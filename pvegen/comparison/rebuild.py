@@ -1,7 +1,5 @@
 """Repeats a build in memory, from the files that `commit_scripts = false` commits. They lack its checksums."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pvegen.comparison.built_folder import load_recorded_description

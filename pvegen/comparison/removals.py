@@ -11,8 +11,6 @@ together. A deleted [[user]], for example, is removed only if the new descriptio
   from the exceptions in `except`. An edit widens [exclusive] if it adds a table or deletes an exception.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pvegen.comparison import variants as vary
@@ -95,7 +93,7 @@ def _list_objects_dropped_by(
     edited = vary.copy_with_value(edited, ("exclusive",), edit.new.description.exclusive)
     try:
         dropped = list_dropped_objects(derive_cluster_settings(edit.old.description), derive_cluster_settings(edited))
-    except (ValueError, KeyError, StopIteration):  # one edit alone may leave the description invalid
+    except ValueError, KeyError, StopIteration:  # one edit alone may leave the description invalid
         return []
     names = {item.name for item in dropped}
     return [item for item in all_dropped if item.name in names]

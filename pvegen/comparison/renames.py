@@ -1,7 +1,5 @@
 """Detects renamed nodes, so that they are not reported as one removed and one added node."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from pvegen.describe.model.description import Description

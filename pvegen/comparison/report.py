@@ -1,7 +1,5 @@
 """The result of `pvegen diff`, which change_report.py and json_report.py format."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

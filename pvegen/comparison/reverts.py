@@ -4,8 +4,6 @@ The same description always gives the same script. A node that has since run a n
 refuses to run it without `--take-back` (see the shell function `need_newest`).
 """
 
-from __future__ import annotations
-
 import contextlib
 import subprocess
 from collections.abc import Collection

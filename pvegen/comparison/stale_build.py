@@ -5,8 +5,6 @@ manifest has the description's checksum (`digest`) and a copy of its values (`st
 for the TOML files that describe a cluster of the same name, and compares their checksums.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess
@@ -113,7 +111,7 @@ def _hash_file(path: Path, manifest: Manifest) -> str | None:
     """Returns the checksum of a description of the built cluster, "" if it has errors, and None for any other file."""
     try:
         text = textfile.read_text_file(str(path))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     # The text is searched, because a file with a syntax error has no values.
     is_named = re.search(rf"""\bname["']?\s*=\s*["']{re.escape(manifest.cluster)}["']""", text)

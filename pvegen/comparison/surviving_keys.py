@@ -4,8 +4,6 @@ A place is a setting that grants access, such as "ssh.root_keys". If Ben's key i
 still lists it, `pvegen diff` reports that he can still log in.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pvegen.comparison.table_rules import list_diff_rules

@@ -1,7 +1,5 @@
 """Finds the rules that the tables declare for comparisons."""
 
-from __future__ import annotations
-
 from pvegen.document.source import Path
 from pvegen.tables import TABLES
 from pvegen.tables.declaration import load_declaration

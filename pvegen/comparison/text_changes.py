@@ -4,8 +4,6 @@ A source file is a file beside the description, such as the one that `source` in
 either the old and the new value of a key (`was`, `now`), or an added `table`.
 """
 
-from __future__ import annotations
-
 import difflib
 import hashlib
 from typing import Any

@@ -20,8 +20,6 @@ inserts the output of each step's template. `script.origins` says at which line 
 [(1, "script.sh"), (190, "node/names.step.sh"), (204, "script.sh"), ...].
 """
 
-from __future__ import annotations
-
 import difflib
 import os
 import re
@@ -290,7 +288,7 @@ class Tracer:
                 if plan == self._plan:
                     continue
                 lines = self._renderer.render_node_lines(plan)
-            except (ValueError, KeyError, SnippetError):  # this variant is invalid
+            except ValueError, KeyError, SnippetError:  # this variant is invalid
                 continue
             for line, sets in _diff_header_and_body(self._own_lines, lines).items():
                 changed[line] = changed.get(line, False) or sets

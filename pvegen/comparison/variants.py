@@ -7,8 +7,6 @@ The OS properties are the data of a `Target`, such as the name of the SSH unit. 
 array of tables.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Iterator

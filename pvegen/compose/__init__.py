@@ -8,8 +8,6 @@ the snippet's variables. `view` is the description with its derived values, and 
 system that the nodes run.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.compose import membership, network

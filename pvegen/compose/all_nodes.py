@@ -1,7 +1,5 @@
 """Template values for all_nodes.sh, which runs the scripts of all nodes from one console."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Names and template values of the standalone scripts that are built next to the node scripts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

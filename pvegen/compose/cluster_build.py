@@ -1,7 +1,5 @@
 """Identifies the part of a build that all nodes of a cluster must agree on."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 

@@ -3,8 +3,6 @@
 By comparing this list with that of an earlier build, a script finds the objects that were deleted from the description.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pvegen.describe.derivation.cluster_objects import list_cluster_objects

@@ -1,7 +1,5 @@
 """Template values for install_pve.sh, which installs Proxmox VE on plain Debian."""
 
-from __future__ import annotations
-
 import base64
 from typing import Any
 

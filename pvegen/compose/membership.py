@@ -7,8 +7,6 @@ node to node. `node.member` is the node through which a node joins, and `node.no
 such as "--ring{}_addr". A value whose name ends in "_from" is the first package version that supports a feature.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers

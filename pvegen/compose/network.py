@@ -8,8 +8,6 @@ interfaces is always called "bridge". The network manager is ifupdown2, or etcne
 "A node without `nic`" has no such key in the description, so its main interface is unmanaged.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 from typing import Any

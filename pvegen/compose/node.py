@@ -5,8 +5,6 @@ the system that the nodes run. `node.node` is the [[node]] table as written, and
 node's name resolves to, or "" if it is unknown. A named node is one that `servers` in [time] lists as a time server.
 """
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any
 

@@ -7,8 +7,6 @@ stage. Within a stage, the steps follow the order of `TABLES`. `view.tables` are
 A site step is the user's own shell code, from a [[step]] table.
 """
 
-from __future__ import annotations
-
 from typing import get_args
 
 from pvegen.describe.derivation.views import NodeView, View

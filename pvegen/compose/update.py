@@ -4,8 +4,6 @@ A target is a combination of OS and Proxmox VE version, such as "pve-9". Its "se
 VE, and its "suite" is the release name in APT repositories, such as "trixie".
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.derivation.views import View

@@ -4,8 +4,6 @@ A `Read` is a file's text (`Source`), its TOML data and its syntax errors. `read
 file that the description names. A `View` is the description with its derived values.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field

@@ -6,8 +6,6 @@ This is no validator; ShellCheck reports wrong syntax. It detects only the fault
 outside the function that encloses it: an unclosed quote or here-document, and unbalanced braces.
 """
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from typing import NamedTuple

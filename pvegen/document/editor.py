@@ -4,8 +4,6 @@ A path names a value, as in ("node", 0, "name"). A section is a table with a hea
 bracket, key, bracket and pairs. A pair has the children key, "=" and value. An element is a pair or an array's item.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Finds the position of each key and value in a TOML text. tomllib returns values without positions."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The text of a description, with the position of each key and value."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cached_property
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Parses and formats TOML, the syntax of descriptions."""
 
-from __future__ import annotations
-
 import datetime
 import json
 import re
@@ -72,5 +70,5 @@ def is_toml_statement(line: str) -> bool:
     """Return whether a line on its own is valid TOML that defines a key or a table."""
     try:
         return bool(parse_toml(line))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False

@@ -1,7 +1,5 @@
 """Builds reports of errors and warnings. Each output format is a module with `render(report, catalogue) -> str`."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from importlib import import_module
@@ -126,5 +124,5 @@ def _enable_windows_colours(stream: TextIO) -> bool:
         mode = ctypes.c_uint32()
         # ENABLE_VIRTUAL_TERMINAL_PROCESSING
         return bool(system.GetConsoleMode(handle, ctypes.byref(mode)) and system.SetConsoleMode(handle, mode.value | 4))
-    except (AttributeError, ImportError, OSError):
+    except AttributeError, ImportError, OSError:
         return False

@@ -4,8 +4,6 @@ For example, the line `password = "abc"` is shown as `password = "***"`. The sam
 `facts`, the values for the placeholders of its message.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace

@@ -4,8 +4,6 @@ A fingerprint is a hash of the 100 characters that start at the line. GitHub war
 (codeql-action, src/fingerprints.ts: hash).
 """
 
-from __future__ import annotations
-
 import struct
 from collections import Counter
 

@@ -4,8 +4,6 @@ The format and escaping follow actions/toolkit, packages/core, command.ts. GitHu
 per step. If there are more, a notice and the full text report are added to the log.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections import Counter
 

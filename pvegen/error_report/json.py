@@ -9,8 +9,6 @@ Lines and columns start at 1, columns count characters, and the end is exclusive
 All four position fields are null if the file could not be read.
 """
 
-from __future__ import annotations
-
 import json
 
 from pvegen import __version__

@@ -1,7 +1,5 @@
 """Formats file names for code hosting services: relative to the repository root, with forward slashes."""
 
-from __future__ import annotations
-
 import os
 import urllib.parse
 from pathlib import Path, PureWindowsPath

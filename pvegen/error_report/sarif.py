@@ -3,8 +3,6 @@
 GitHub additionally requires help for each rule, a region for each location, and a fingerprint for each result.
 """
 
-from __future__ import annotations
-
 import json
 from functools import cache
 

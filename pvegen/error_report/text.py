@@ -1,7 +1,5 @@
 """Formats a human-readable report: position, source line with a caret, problem and fix."""
 
-from __future__ import annotations
-
 import unicodedata
 
 from pvegen.document.source import Place

@@ -1,7 +1,5 @@
 """`pvegen medium`: copies the vendors' signed indexes, and only the packages that the nodes need, to a folder."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen.messages import catalogue

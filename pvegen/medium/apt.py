@@ -1,7 +1,5 @@
 """Runs the machine's APT in a private folder. It reads none of the machine's sources, keys, pins or hooks."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

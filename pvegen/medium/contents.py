@@ -5,8 +5,6 @@ installed packages and keys. An upgrade has two stages: the last updates of the 
 An update within one release has only the last stage.
 """
 
-from __future__ import annotations
-
 import contextlib
 import io
 import re

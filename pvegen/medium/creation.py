@@ -4,8 +4,6 @@ A medium is the USB disk or folder from which air-gapped nodes install their upd
 lines for the nodes' APT. `target` is the described release of Proxmox VE, and `older` is the release before it.
 """
 
-from __future__ import annotations
-
 import re
 import signal
 import sys

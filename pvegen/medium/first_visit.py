@@ -3,8 +3,6 @@
 APT then sees nodes without any package, so it selects the described packages with all their dependencies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

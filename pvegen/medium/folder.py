@@ -5,8 +5,6 @@ lists the files that pvegen has written and may delete. The source files point t
 are deleted first and written last, with a sync after each stage, so that no node uses an unfinished medium.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import math

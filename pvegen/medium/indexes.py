@@ -1,7 +1,5 @@
 """Copies the repositories' signed indexes, as the vendors publish them."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterable

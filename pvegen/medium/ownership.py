@@ -4,8 +4,6 @@ A medium is the USB disk or folder from which air-gapped nodes install their upd
 release (suite), such as "bookworm". A source file tells the nodes' APT which repositories to use.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from pathlib import Path

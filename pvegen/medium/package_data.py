@@ -4,8 +4,6 @@ Each line is a record "KIND VALUE". The kinds status, automatic and pin have one
 "NAME VALUE", and key has "PATH BASE64".
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections import defaultdict

@@ -5,8 +5,6 @@ field `at` of a described repository is its URL, or a name such as "enterprise".
 nodes' release, such as its Debian suite and the path of Proxmox's key.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from itertools import permutations

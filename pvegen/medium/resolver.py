@@ -4,8 +4,6 @@ A PackageState has the node's installed packages, pins and keys. APT reads the i
 the node will from the medium. Reading them from the mirror could give another result, because a pin can match a host.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from pathlib import Path, PurePosixPath

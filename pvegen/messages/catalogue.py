@@ -16,8 +16,6 @@ Files are read on first use. To add a language, add a folder named by its two-le
 English.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import os
 from collections.abc import Sequence
@@ -118,9 +116,6 @@ def _truncate_value(value: object) -> str:
         text = str(value)
     except ValueError:  # the integer has more digits than Python converts
         text = hex(value)[:_MAX_VALUE_LENGTH] if isinstance(value, int) else "?"
-    if mapped := getattr(value, "ipv4_mapped", None):  # Python before 3.13 formats these addresses differently
-        _, slash, prefix_length = text.partition("/")
-        text = f"::ffff:{mapped}{slash}{prefix_length}"
     return text if len(text) <= _MAX_VALUE_LENGTH else text[: _MAX_VALUE_LENGTH - 3] + "..."
 
 

@@ -1,7 +1,5 @@
 """Diagnostics: the errors and warnings found in a description. Their texts are in `messages/`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@
 found. 130: interrupted by Ctrl-C. 141: the output pipe was closed.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import sys

@@ -4,8 +4,6 @@ The files are in one folder for each language, such as en/. A topic is a section
 packages in pvegen/tables, which each implement tables of the description, add their own errors.toml and messages.toml.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import os
 from functools import cache

@@ -1,7 +1,5 @@
 """Escapes text for Markdown, so that user input is displayed literally, also on GitHub."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.messages.catalogue import escape_unprintable

@@ -1,7 +1,5 @@
 """Converts a description of format 1 or 2 to format 3: `pvegen migrate`."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen.messages import catalogue

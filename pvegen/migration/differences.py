@@ -1,7 +1,5 @@
 """Finds where a converted description means something else than before, because only the nodes know the old values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

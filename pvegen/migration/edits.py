@@ -1,7 +1,5 @@
 """Edits the files of a description, so that it has format 3 and keeps as much of its meaning as the files can say."""
 
-from __future__ import annotations
-
 import os
 import pathlib
 from collections import defaultdict

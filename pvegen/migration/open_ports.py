@@ -3,8 +3,6 @@
 In formats 1 and 2, the ports of `allow` and port 80 for ACME precede all rules. In format 3 they follow them.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

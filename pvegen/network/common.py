@@ -1,7 +1,5 @@
 """Network settings that are the same for etcnet and ifupdown."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -5,8 +5,6 @@ An interface's lowers are its ports, or the parent of a VLAN. With `keep`, it ke
 `own` marks the interface with the node's main address, and `ways` are static routes.
 """
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

@@ -5,8 +5,6 @@ An interface's lowers are its ports, or the parent of a VLAN. `stated` has the k
 `own` marks the interface with the node's main address, and `ways` are static routes.
 """
 
-from __future__ import annotations
-
 from ipaddress import ip_interface
 
 from pvegen.describe.derivation.interface_view import Interface, InterfaceRoute

@@ -5,8 +5,6 @@ are its static routes. `stated` has the keys that the description sets explicitl
 address that it has on the node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pvegen.describe.derivation.interface_view import Interface, InterfaceRoute

@@ -4,8 +4,6 @@ A script is identified by its digest, the checksum in its second line. With `com
 the scripts nor their digests. Unless the local build is current, the scripts are then built again in memory.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from pathlib import Path

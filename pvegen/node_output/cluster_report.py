@@ -5,8 +5,6 @@ VALUE" about the run. The extension of each other member says what it contains: 
 pending changes (.plan), a node's configuration (.facts) or its APT state (.packages).
 """
 
-from __future__ import annotations
-
 import re
 import tarfile
 from datetime import UTC, datetime
@@ -97,7 +95,7 @@ def parse_report(source: str, data: bytes) -> ClusterReport:
         commit = header["commit"] if _COMMIT_ID.fullmatch(header.get("commit", "")) else ""
         lacks_launcher = header.get("launcher") == "missing"
         return ClusterReport(source, header["call"], header["node"], ended, files, commit, lacks_launcher)
-    except (tarfile.TarError, KeyError, ValueError, OverflowError, OSError):
+    except tarfile.TarError, KeyError, ValueError, OverflowError, OSError:
         raise _make_error("damaged", path=source) from None
 
 

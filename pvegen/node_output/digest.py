@@ -1,7 +1,5 @@
 """The short checksum that ends a node's result file (receipt). A user can read it from a console and type it in."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 

@@ -1,7 +1,5 @@
 """Detects a report from before a change of the description. After `git revert`, its receipts match the build again."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 
@@ -27,5 +25,5 @@ def warn_of_outdated_report(report: ClusterReport, folder: Path) -> None:
             print_error(format_message("cluster_report", "unknown_commit", **facts))
         elif status == 0 and (later := find_later_change(path, report.commit)):
             print_error(format_message("cluster_report", "outdated", later=later[:12], **facts))
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return

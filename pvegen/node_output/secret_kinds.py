@@ -1,7 +1,5 @@
 """The kinds of secrets that `sh NODE.sh secret NAME` sets, with names such as "user/anna@pve" or "storage/pbs"."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from typing import Literal, NamedTuple

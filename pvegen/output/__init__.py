@@ -8,8 +8,6 @@ build removes the leftovers.
 The output folder is locked from the first read that affects a decision until the last write.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shutil
@@ -170,6 +168,6 @@ def _swap_atomically(first: Path, second: Path) -> bool:
 
     try:
         rename = ctypes.CDLL(None, use_errno=True).renameat2
-    except (AttributeError, OSError, TypeError):  # Windows raises TypeError
+    except AttributeError, OSError, TypeError:  # Windows raises TypeError
         return False
     return bool(rename(_AT_FDCWD, os.fsencode(first), _AT_FDCWD, os.fsencode(second), _RENAME_EXCHANGE) == 0)

@@ -1,7 +1,5 @@
 """Keeps a cluster's built folder in memory, so that a command can undo its build."""
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 from collections.abc import Iterator

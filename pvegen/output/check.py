@@ -1,7 +1,5 @@
 """`pvegen build --check`: compares the output folder and git's index with a fresh build, and prints the result."""
 
-from __future__ import annotations
-
 import shlex
 import sys
 from functools import partial

@@ -13,8 +13,6 @@ With `commit_scripts = false` in the description, they are not committed at all 
 then collapsed, so that a file from `git add -f` stays visible.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """A cluster's output folder: the files that a build has made, and the entries on disk."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import NamedTuple

@@ -6,8 +6,6 @@ collapses the other code, so an edit there could go unnoticed. Each collapsed fi
 ones.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping
 

@@ -4,8 +4,6 @@ The lock file is in the user's cache folder, so that the locked folder stays cle
 folder that supports locks, nothing is locked.
 """
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import hashlib
@@ -35,6 +33,6 @@ def lock_folder(folder: Path) -> Iterator[None]:
                 held.enter_context(filelock.FileLock(Path(locks, name)).acquire(timeout=LIMIT))
         except filelock.Timeout:
             raise BlockingIOError(errno.EAGAIN, "another build is writing there") from None
-        except (OSError, NotImplementedError):
+        except OSError, NotImplementedError:
             pass  # the cache folder is full or read-only, or its file system has no locks
         yield

@@ -7,8 +7,6 @@ manifest is then parts/manifest.toml. Git does not get it, so it can be left fro
 checksums of the committed files, and counts only while those match.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import re
@@ -273,7 +271,7 @@ def list_built_files(text: str) -> set[str]:
     try:
         data = tomllib.loads(text)
         return {MANIFEST, SUMS, *(str(entry["file"]) for entry in [*data["script"], *data.get("runbook", [])])}
-    except (ValueError, KeyError, TypeError, RecursionError):
+    except ValueError, KeyError, TypeError, RecursionError:
         return set()
 
 

@@ -4,8 +4,6 @@ A text of several lines becomes {"$lines": [...]}, and a source file {"path": ..
 description has a dollar sign. A binary source file keeps its record, as do all texts in manifests before 0.16.0.
 """
 
-from __future__ import annotations
-
 import base64
 from typing import Any
 
@@ -24,7 +22,7 @@ def split_texts(value: Any) -> Any:
         return {key: split_texts(item) for key, item in value.items()}
     try:
         return {"path": value["path"], _LINES: base64.b64decode(value["base64"], validate=True).decode().split("\n")}
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return value
 
 

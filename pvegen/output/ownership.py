@@ -11,8 +11,6 @@ An earlier build has listed its files in three ways:
   are the local files, and such a .gitignore is called the record (see uncommitted.py).
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pvegen.output import collapsed, integrity, lock, parts, uncommitted

@@ -9,8 +9,6 @@ runtime-*.sh files of the common shell library. The two titles have the lines th
 independent changes of the node file merge. All other parts are shared.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING

@@ -4,8 +4,6 @@ Two branches that were both built can conflict in manifest.toml and in the nodes
 and must then respect what either branch has recorded: its files, its custom snippets and its pvegen version.
 """
 
-from __future__ import annotations
-
 import contextlib
 from pathlib import Path
 from typing import NamedTuple
@@ -74,6 +72,6 @@ def read_manifest_texts(place: Path) -> list[str]:
     """Returns the text of a folder's manifest, both texts if it has a merge conflict, or none if it is unreadable."""
     try:
         text = textfile.read_text_file(str(place / MANIFEST))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return []
     return list_conflict_sides(text) or [text]

@@ -4,8 +4,6 @@ Independent changes must merge, so these files have no checksum that depends on 
 other built files nevertheless: the manifest has the description, and parts/VERSION identifies pvegen itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from pvegen import __version__

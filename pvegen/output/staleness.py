@@ -1,7 +1,5 @@
 """Compares the files in the output folder with those of a new build."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple

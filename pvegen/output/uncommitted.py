@@ -10,8 +10,6 @@ Such a .gitignore is called the record. It has two lines for each file:
     /pve1.sh
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re
@@ -79,7 +77,7 @@ def _ask_git(folder: Path, *arguments: str) -> bytes | None:
 
     try:
         result = run_git(folder, *arguments)
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return None
     return result.stdout if result.returncode == 0 else None
 

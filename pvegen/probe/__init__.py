@@ -1,7 +1,5 @@
 """Imports a running cluster: the probe prints each node's facts, and this package turns them into a description."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen.messages import catalogue

@@ -4,8 +4,6 @@
 each, such as {"vmbr0.20": {"kind": "vlan", "parent": "vmbr0", "id": "20"}}.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from pvegen.describe.model import kinds
@@ -82,7 +80,7 @@ def is_supported_interface_name(facts: Facts, name: str) -> bool:
     """Return whether a description accepts this name for this kind of interface."""
     try:
         _NAME_RULES[facts.links[name]["kind"]].parse(name)
-    except (KeyError, kinds.InvalidValue):
+    except KeyError, kinds.InvalidValue:
         return False
     is_old = parse_version(facts.one["pve"]) < parse_version(ANY_BRIDGE_SINCE)
     if is_old and facts.links[name]["kind"] == "bridge":

@@ -11,8 +11,6 @@ once, and `facts.lines` the repeated ones. The functions share these names:
 The key `nic` names a node's main NIC. If a node is described without it, scripts leave its network unchanged.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from fnmatch import fnmatchcase

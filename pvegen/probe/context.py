@@ -1,7 +1,5 @@
 """The input of a table's import function."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Parses corosync.conf: the cluster name, its members and their links."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 `ordered` has the nodes' facts, sorted by corosync ID, and `hosts` the main IP address of each node.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Sequence
 from typing import Any

@@ -4,8 +4,6 @@ This is the core of `pvegen import`. A node's facts are its settings, as the rea
 `data` is the description as TOML data, and `notes` has its comments by path.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

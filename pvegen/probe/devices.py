@@ -5,8 +5,6 @@ The node's facts, the output of probe.sh, have a line "disk device DISK TYPE NAM
     disk device /dev/sda zfs_member /dev/disk/by-id/ata-X-part1 /dev/sda1
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pvegen.probe.corosync import parse_corosync_conf

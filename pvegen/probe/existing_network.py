@@ -4,8 +4,6 @@
 adds the message with that key as a comment on the [[node]] table.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from contextlib import suppress
 from typing import Any

@@ -13,8 +13,6 @@ have been truncated, edited or re-encoded in transit. Some examples of facts:
 A link is a network interface. A record, "record KIND KEY [VALUE]", is a setting that a node script has made earlier.
 """
 
-from __future__ import annotations
-
 import codecs
 import ipaddress
 import re

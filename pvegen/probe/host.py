@@ -1,7 +1,5 @@
 """The host settings that leave a node only if `--host NAME` asks for them, or if a node script has recorded them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from pvegen.messages.errors import UserError

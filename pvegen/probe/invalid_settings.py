@@ -4,8 +4,6 @@
 ("storage", 0, "content"). The holders of an ACL are the users, groups and tokens to which it gives its roles.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any, NamedTuple
 

@@ -5,8 +5,6 @@
 where "below" lists its ports. All values are strings, and repeated values are joined with spaces.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finds the members of a cluster and their addresses in the facts of some of its nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pvegen.probe.corosync import Member, parse_corosync_conf

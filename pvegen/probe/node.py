@@ -8,8 +8,6 @@
 A note with the path () belongs to the [[node]] table itself.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Adds host settings to a description: once if all nodes have them, and otherwise for the nodes that do."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

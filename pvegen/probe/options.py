@@ -5,8 +5,6 @@ A simple option becomes one key, and its `part` is "". A property string becomes
 `imported.left` the parts that have no key. HIDDEN replaces a value that the node has withheld as a possible secret.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from base64 import b64decode
 from contextlib import suppress

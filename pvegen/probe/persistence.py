@@ -7,8 +7,6 @@ the network files. An address or route is therefore imported only if it is both 
 and `configured` has the settings in the network files: those of ifupdown, or of etcnet on ALT Linux.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from dataclasses import replace
 

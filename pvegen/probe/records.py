@@ -7,8 +7,6 @@ A node's facts, the output of probe.sh, have one line "record KIND KEY [VALUE]" 
 vm.swappiness 10".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

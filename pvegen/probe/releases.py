@@ -1,7 +1,5 @@
 """Compares the releases of imported nodes with those on which pvegen's scripts have run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pvegen.probe import import_message

@@ -4,8 +4,6 @@ The template probe.sh has the general part. A package in tables/ can add shell c
 script then calls. Its records.sh prints the settings that earlier node scripts have made.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Collection

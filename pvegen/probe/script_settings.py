@@ -1,7 +1,5 @@
 """Imports a table whose settings are known only from the last applied script."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pvegen.probe.context import ImportContext

@@ -1,7 +1,5 @@
 """Parses Proxmox VE's section-based configuration files, and converts their values to TOML."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple

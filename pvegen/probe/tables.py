@@ -4,8 +4,6 @@ The script probe.sh prints a node's configuration, called its facts. A table's p
 with a Python function that converts facts to TOML data, and optionally with shell code that prints more facts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from importlib.resources import files

@@ -1,7 +1,5 @@
 """Imports the time servers that node scripts have set, and names those that were set manually."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ A check reports an error if a description leaves an unsafe choice open. It passe
 setting that keeps the cluster as it is. The import writes that setting, where it drops the key of any other error.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Validates imported data, so that the importer can tell what scripts built from it would do."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.load import validate_description

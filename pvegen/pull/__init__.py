@@ -1,7 +1,5 @@
 """Compares the last apply, the cluster and the description: for `pvegen pull`, and to say what a plan would undo."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen.messages import catalogue

@@ -4,8 +4,6 @@ merge.py computes them by comparing the cluster and the description with their s
 object or table of options, such as "user/anna@pve" or "datacenter". `Values` maps its TOML keys to their values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple

@@ -9,8 +9,6 @@
 The files are parsed once for each kind of change, and not for each change, so that the time grows linearly.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -5,8 +5,6 @@ An entry is one object or table of options. For example, a [[user]] becomes the 
 map is a table whose keys the user chooses, such as [sysctl].
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterator, Mapping

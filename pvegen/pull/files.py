@@ -1,7 +1,5 @@
 """The files of a description in memory, and their replacement on disk."""
 
-from __future__ import annotations
-
 import difflib
 import os
 from collections.abc import Iterator, Mapping

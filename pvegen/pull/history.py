@@ -6,8 +6,6 @@ local git commit has ever made the colleague's change, the undo is probably an a
 `history` lists the last applies with their settings, oldest first. An entry is one object or table of options.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator, Sequence
 from functools import cache
@@ -120,7 +118,7 @@ def filter_uncommitted(undos: Sequence[Undo], path: Path, view: View, targets: T
             if not any(is_made_by(undo, commit, parents) for commit, *parents in commits):
                 uncommitted.append(undo)
         return uncommitted
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return None
 
 

@@ -4,8 +4,6 @@ The nodes store the `history` of the last applies, oldest first. The settings of
 description by table, entry and key, such as settings["user"]["user/anna@pve"]["enable"].
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime

@@ -4,8 +4,6 @@ An entry is one object or table of options, and `Values` maps its TOML keys to t
 special cases of each table, which name a key as "TABLE.KEY", such as "user.enable".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 from typing import Any

@@ -22,8 +22,6 @@ Each table has `rules` (tables/pull_rules.py). `respell` converts values to the 
 uses. `drop_deleted_parts` omits the parts of an entry, such as a user's groups, that were deleted from the description.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 

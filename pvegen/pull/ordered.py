@@ -6,8 +6,6 @@ another appears. If both are at the same place and have similar values, they cou
 `then` and `now` are the cluster's entries by name, after the last apply and now. `parent` names the owner of an array.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 

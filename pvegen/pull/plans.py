@@ -9,8 +9,6 @@
 Plans show commands and lines of files, not TOML keys, so most comparisons here look for the same words.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 

@@ -4,8 +4,6 @@ To take a change means to make that edit in the texts. All changes are first tri
 smaller batches. Each change edits one entry: an object such as "user/anna@pve", or a table such as "datacenter".
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import chain
 

@@ -6,8 +6,6 @@ docs/development/records.md has the format.
 settings["user"]["user/anna@pve"]["enable"]. Times are Unix timestamps.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -87,7 +85,7 @@ def parse_record(text: str) -> Record:
         unfinished = Apply(**_check_fields(data["unfinished"])) if "unfinished" in data else None
         seen_removals = {key: list(map(str, folders)) for key, folders in data.get("seen_removals", {}).items()}
         return Record(history, baseline, unfinished, seen_removals)
-    except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
+    except ValueError, TypeError, KeyError, AttributeError, RecursionError:
         return Record()
 
 

@@ -5,8 +5,6 @@ that as a ConsoleRemoval. If this git clone still describes the user, and no com
 is outdated.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path
@@ -66,7 +64,7 @@ def filter_uncommitted_removals(
                 break
             for parent in parents:
                 missing_in_children.setdefault(parent, set()).update(missing)
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return None
     return [removal for removal in removals if removal in uncommitted]
 

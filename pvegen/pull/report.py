@@ -5,8 +5,6 @@ described setting that would revert an earlier apply. A side is one version of a
 "described" now, or as it is in the "cluster".
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime

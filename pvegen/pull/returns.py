@@ -5,8 +5,6 @@ of that list has a time, a step and a name. The access is put back (a "return") 
 edit, adds it to the description again. The node's script may then restore it, if a person confirms the plan.
 """
 
-from __future__ import annotations
-
 import subprocess
 import threading
 import time
@@ -45,7 +43,7 @@ class CloneHistory:
         try:
             with self._lock:  # the nodes ask in parallel, and need the same commits
                 return [entry for entry in described if self._is_put_back(node, entry)]
-        except (OSError, subprocess.TimeoutExpired):
+        except OSError, subprocess.TimeoutExpired:
             return []
 
     @cached_property

@@ -3,8 +3,6 @@
 `pvegen pull` compares two snapshots. Unlike `pvegen import`, a snapshot includes built-in objects and invalid values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ paths match a key, the longest decides. An entry is one object or table, such as
 `Settings` has the values by table, entry name and key.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from functools import cache
 

@@ -4,8 +4,6 @@ An Undo is a described setting that would revert that apply. `applied` has the s
 is an item of a node's plan. A host table, such as [[account]], configures a node's operating system.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -5,8 +5,6 @@ Source: PVE::AccessControl ($privgroups, check_path) and PVE::Auth::* in all sta
 A version such as "6.2" is one of Proxmox VE. A name in parentheses is the place in its source that has the rule.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Facts about ACME in Proxmox VE, from PVE::NodeConfig and PVE::API2::ACMEAccount of pve-manager."""
 
-from __future__ import annotations
-
 # Accounts and `acme: domains=` came with 5.2, but pvesh has --output-format only from 5.3.
 SINCE = "5.3"
 PLUGINS_SINCE = "6.2"

@@ -4,8 +4,6 @@ For example, the option `privs` of a role is the key `privileges`. A property st
 such as "migration: type=secure,network=10.0.0.0/24". Each part has its own key, such as `migration_type`.
 """
 
-from __future__ import annotations
-
 import os
 from functools import cache
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@ The grammar follows parse_calendar_event_incomplete in proxmox-time's calendar_e
 Proxmox VE accepts a likely typo: "25:00" would run at minute 25 of every hour, and day or month 0 would never run.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import NamedTuple
@@ -46,13 +44,13 @@ def _is_weekday_list(word: str) -> bool:
 
 def _is_date(word: str) -> bool:
     fields = word.split("-")
-    return len(fields) in (2, 3) and all(map(_is_number_list, fields, _DATE_FIELDS[-len(fields) :]))
+    return len(fields) in (2, 3) and all(map(_is_number_list, fields, _DATE_FIELDS[-len(fields) :], strict=True))
 
 
 def _is_time(word: str) -> bool:
     fields = word.split(":")
     ranges = (_MINUTES,) if len(fields) == 1 else (_HOURS, _MINUTES, _SECONDS)
-    return len(fields) <= 3 and all(map(_is_number_list, fields, ranges))
+    return len(fields) <= 3 and all(map(_is_number_list, fields, ranges, strict=False))
 
 
 def _is_number_list(field: str, allowed: range) -> bool:

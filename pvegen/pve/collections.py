@@ -4,8 +4,6 @@ A collection is one kind of object, such as "ha.rule". A parameter `table` is on
 [[ha.rule]]. A section config file has a header "TYPE: ID" for each object, followed by the object's options.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from base64 import b64decode

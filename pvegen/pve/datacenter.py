@@ -4,8 +4,6 @@ Source: PVE::DataCenterConfig (pve-cluster), PVE::API2::Backup (pve-manager) and
 in all stable branches.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any, NamedTuple
 

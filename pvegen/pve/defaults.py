@@ -1,7 +1,5 @@
 """Loads defaults.toml, which says what an option means when it is missing from its file."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """Loads deleted_keys.toml, which says what happens to an option when its key is deleted from the description."""
 
-from __future__ import annotations
-
 import os
 from functools import cache
 from typing import Any

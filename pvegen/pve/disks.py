@@ -1,7 +1,5 @@
 """The limits of Proxmox VE's disk API, and the storages that it adds (PVE::API2::Disks::{ZFS,LVMThin,Directory})."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

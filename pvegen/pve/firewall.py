@@ -3,8 +3,6 @@
 tests/lab/firewall/test_firewall.py compares them with PVE::Firewall.
 """
 
-from __future__ import annotations
-
 
 def _split(words: str) -> tuple[str, ...]:
     return tuple(words.split())

@@ -3,8 +3,6 @@
 A node rule limits resources to some nodes. A positive rule keeps its resources together, and a negative one apart.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import combinations, product
 from typing import NamedTuple

@@ -4,8 +4,6 @@ A value is "harmless" if it cannot hold a credential, so that a node may print i
 value matches a regular expression, its "form". For example, the form "url" excludes a user name and password.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable

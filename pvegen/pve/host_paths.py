@@ -1,7 +1,5 @@
 """Classifies the paths on a node that [[file]] may name: who manages them, and which program reads them."""
 
-from __future__ import annotations
-
 import os
 import re
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Identifies settings that Proxmox VE cannot change on an existing object, which must be recreated manually."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.pve import access, storage

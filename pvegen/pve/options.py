@@ -4,8 +4,6 @@ An option is a setting of Proxmox VE, and a key is its counterpart in a descript
 several parts, each of which has its own key: `bwlimit_clone = 51200` is "bwlimit clone=51200" in storage.cfg.
 """
 
-from __future__ import annotations
-
 import os
 from base64 import b64encode
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ A plan is the list of changes that the user confirms before an apply. If [exclus
 undescribed objects of that table. A "holder" is the user, token or "@GROUP" that has a permission.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Mapping

@@ -4,8 +4,6 @@ A pattern such as "user/*@pve" protects the matching objects from removal. A "ho
 root's SSH keys, such as "account/anna". The node's shell matches those names, which restricts their patterns.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

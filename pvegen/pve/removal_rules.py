@@ -12,8 +12,6 @@ For example, "refers job/ storage storage/" says that the option `storage` of a 
 does not remove a storage that is in use in this way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from textwrap import wrap
 

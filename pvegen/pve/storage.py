@@ -5,8 +5,6 @@ together form `prune-backups` (`maxfiles` in old versions). Source: PVE::Storage
 pve-storage. Version numbers are those of Proxmox VE.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple

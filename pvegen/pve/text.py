@@ -1,7 +1,5 @@
 """Encodes values the way Proxmox VE stores them. The result is ASCII, which is safe in every shell and locale."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -1,7 +1,5 @@
 """The schedules of pvegen's systemd timers."""
 
-from __future__ import annotations
-
 _HOUR = 3600
 _DAY = 24 * _HOUR
 _WEEK = 7 * _DAY

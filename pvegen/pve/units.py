@@ -4,8 +4,6 @@ Names are shell patterns, without the suffix ".service". Node scripts get NEEDED
 that these depend on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 

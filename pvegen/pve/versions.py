@@ -3,8 +3,6 @@
 A target is the system that the nodes run, such as "pve-9". Its "series" are its major versions of Proxmox VE.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -3,8 +3,6 @@
 Run `python -m pvegen.reference` to update them. A test fails if they are out of date.
 """
 
-from __future__ import annotations
-
 import string
 import tomllib
 from pathlib import Path

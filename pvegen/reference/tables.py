@@ -1,7 +1,5 @@
 """Generates the reference of the description: an index, and one page for each top-level table."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

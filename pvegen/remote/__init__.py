@@ -1,7 +1,5 @@
 """Runs built scripts on their nodes, using the workstation's own ssh client."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen.messages import catalogue

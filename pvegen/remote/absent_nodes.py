@@ -3,8 +3,6 @@
 The first node applies the cluster-wide settings. While it is absent, old access therefore remains on all nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Finds the cluster members whose described address differs from the one that they have."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from typing import NamedTuple

@@ -4,8 +4,6 @@ For example, `sh pve2.sh apply --only time` becomes `pvegen run apply --node pve
 workstation lacks, such as `sh pve2.sh rollback`, gets the prefix `ssh DESTINATION`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Mapping, Sequence

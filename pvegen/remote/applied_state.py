@@ -4,8 +4,6 @@ Even an apply without changes updates records, such as that of the described obj
 from /etc/pve. Each node therefore keeps a checksum of both in /run, from the end of its last complete apply.
 """
 
-from __future__ import annotations
-
 import hashlib
 import subprocess
 from collections.abc import Sequence

@@ -8,8 +8,6 @@ fails. programs/read_record.sh prints:
     pvegen-removal cluster|node SCRIPT STEP NAME     once for each ConsoleRemoval
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Asks a node which boot it is in, which shows whether it has rebooted."""
 
-from __future__ import annotations
-
 import subprocess
 from typing import NamedTuple
 

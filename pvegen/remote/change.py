@@ -6,8 +6,6 @@ what an already removed node has left in the cluster. Each part becomes steps of
 administrator.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Collection, Mapping, Sequence

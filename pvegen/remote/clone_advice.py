@@ -1,7 +1,5 @@
 """The git command that may resolve a node's refusal of an outdated description."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 
@@ -14,7 +12,7 @@ def advise_git_pull(folder: Path) -> list[str]:
     try:
         remotes = read_git_output(folder, "remote")
         is_shallow = read_git_output(folder, "rev-parse", "--is-shallow-repository").strip() == "true"
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return []
     if not remotes:
         return []

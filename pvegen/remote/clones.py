@@ -1,7 +1,5 @@
 """Finds cloned machines before one of them creates or joins a cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Confirms a firewall change that a node script has put on trial, by new logins from the workstation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from pvegen.remote import run_message

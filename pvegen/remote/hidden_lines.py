@@ -1,7 +1,5 @@
 """Fetches lines that a plan hides, for --show-hidden. They travel only through memory and pipes."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.node_output.plans import plan_error

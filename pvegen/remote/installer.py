@@ -10,8 +10,6 @@ The script reports to pvegen in lines "pvegen-NAME VALUE", called markers:
 - trial: the reboot has been requested. The value is the trial's time limit in minutes.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Gives a joining node SSH access to an existing member, for the duration of the join only."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import secrets

@@ -1,7 +1,5 @@
 """Tests the ssh login to a node, and explains how to fix a failed one."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

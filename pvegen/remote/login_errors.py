@@ -1,7 +1,5 @@
 """Recognizes the failed ssh logins that need other advice than to authorize a key."""
 
-from __future__ import annotations
-
 import re
 import shlex
 

@@ -3,8 +3,6 @@
 Such a request is a trial: the script waits for the answer, and reverts its change if the login has failed.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import time

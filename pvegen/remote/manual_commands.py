@@ -1,7 +1,5 @@
 """The output of `--dry-run`: plain ssh commands that are equivalent to `pvegen run`."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

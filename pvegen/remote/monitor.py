@@ -1,7 +1,5 @@
 """The interface through which a command presents a run itself, instead of printing the output of the scripts."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 

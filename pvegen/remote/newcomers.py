@@ -3,8 +3,6 @@
 A newcomer is a node outside the cluster. It joins through the member `node.joins`, or else creates the cluster.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 

@@ -7,8 +7,6 @@ Its details follow in lines with a deeper indent. For example:
       FAILED  services      cron is not running
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import TextIO

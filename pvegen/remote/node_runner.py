@@ -4,8 +4,6 @@
 - A trial is a change that the script reverts unless a new login from the workstation succeeds.
 """
 
-from __future__ import annotations
-
 import contextlib
 import re
 from collections.abc import Callable, Iterator, Sequence

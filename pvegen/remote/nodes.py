@@ -1,7 +1,5 @@
 """The nodes of a built cluster in the order in which they run, each with its script and its ssh connection."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Callable, Mapping, Sequence

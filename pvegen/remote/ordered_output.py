@@ -1,7 +1,5 @@
 """Keeps the output of nodes that run in parallel together, and in the order of the nodes."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterable
 

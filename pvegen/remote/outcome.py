@@ -6,8 +6,6 @@ A removal deletes an object that the description lacks, and needs a reviewed pla
 Remaining or deleted access is an account, key, user or permission that still works, although it is not described.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 

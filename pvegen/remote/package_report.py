@@ -1,7 +1,5 @@
 """Collects the nodes' package data over ssh, as a report like that of all_nodes.sh."""
 
-from __future__ import annotations
-
 import io
 import tarfile
 import time

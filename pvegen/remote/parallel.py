@@ -1,15 +1,12 @@
 """Runs a function for several nodes in worker threads, and stops cleanly on Ctrl+C."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Sequence
-from typing import TypeVar
-
-Item = TypeVar("Item")
 
 
-def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int, stop: Callable[[], None]) -> bool:
+def run_parallel[Item](
+    work: Callable[[Item], bool], items: Sequence[Item], jobs: int, stop: Callable[[], None]
+) -> bool:
     """Call `work` for each item in order, `jobs` at a time. Return whether it returned true for all of them.
 
     After a false result or an exception, no further item is started; the exception is raised once the running calls
@@ -20,11 +17,10 @@ def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int,
     failed: list[BaseException | None] = []  # None stands for a false result, or for Ctrl+C
     lock = threading.Lock()
 
-    def run_worker(ended: threading.Event) -> None:
+    def run_worker() -> None:
         while True:
             with lock:
                 if failed or not waiting:
-                    ended.set()
                     return
                 item = waiting.pop(0)
             try:
@@ -34,16 +30,16 @@ def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int,
             except BaseException as error:
                 failed.append(error)
 
-    ends = [threading.Event() for _ in range(min(jobs, len(items)))]
-    for ended in ends:
-        # Daemon threads do not delay the exit after a second Ctrl+C.
-        threading.Thread(target=run_worker, args=[ended], daemon=True).start()
+    # Daemon threads do not delay the exit after a second Ctrl+C.
+    workers = [threading.Thread(target=run_worker, daemon=True) for _ in range(min(jobs, len(items)))]
+    for worker in workers:
+        worker.start()
     try:
-        _wait_for_workers(ends)
+        _wait_for_workers(workers)
     except KeyboardInterrupt:
         failed.append(None)
         stop()
-        _wait_for_workers(ends)
+        _wait_for_workers(workers)
         raise
 
     for error in failed:
@@ -52,9 +48,8 @@ def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int,
     return not failed
 
 
-def _wait_for_workers(ends: Sequence[threading.Event]) -> None:
-    """Wait for the workers' events. In Python 3.11, an interrupted Thread.join wrongly marks the thread as ended."""
-    for ended in ends:
+def _wait_for_workers(workers: Sequence[threading.Thread]) -> None:
+    for worker in workers:
         # On Windows, Ctrl+C does not interrupt a wait without a timeout.
-        while not ended.wait(0.2):
-            pass
+        while worker.is_alive():
+            worker.join(0.2)

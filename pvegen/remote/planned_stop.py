@@ -1,7 +1,5 @@
 """Finds out whether `pvegen stop` is the reason why a node does not answer."""
 
-from __future__ import annotations
-
 import contextlib
 import subprocess
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Reads and writes the local plan files, which `pvegen run plan` saves and `--plan` restricts a later run to."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path

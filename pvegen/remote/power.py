@@ -1,7 +1,5 @@
 """Finds the nodes that are on during a planned stop."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 

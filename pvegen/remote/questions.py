@@ -1,7 +1,5 @@
 """Questions on the terminal that only a whole word approves."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pvegen.messages import errors
@@ -12,7 +10,7 @@ def read_answer(question: str) -> str:
     """Return the answer in lower case. Raises KeyboardInterrupt at Ctrl-C and at the end of the input."""
     try:
         return input(question).strip().lower()
-    except (KeyboardInterrupt, EOFError):
+    except KeyboardInterrupt, EOFError:
         raise errors.abort_prompt() from None
 
 

@@ -1,7 +1,5 @@
 """The receipts that runs over ssh save on the workstation, in one folder for each cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -32,7 +30,7 @@ def list_outdated_nodes(cluster: Cluster, chosen: Sequence[str], folder: Path) -
     def is_current(name: str) -> bool:
         try:
             receipt = load_receipt(get_receipt_path(folder, name, "apply"))
-        except (BrokenReceipt, OSError):
+        except BrokenReceipt, OSError:
             return False
         return receipt.status == 0 and not receipt.part and receipt.script == load_build(cluster.folder).digests[name]
 

@@ -4,8 +4,6 @@ A receipt is the result file of one node's script. Its `remaining_access` names 
 keys that still work, and its `deleted_access` such Proxmox VE objects, for example "user/anna@pve".
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from pvegen.node_output.receipts import tasks

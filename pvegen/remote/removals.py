@@ -3,8 +3,6 @@
 A removal deletes an object that the description lacks. A script makes it only if a reviewed plan lists it.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The access that applies have taken away, as the nodes list it. A node's script refuses to give it back."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """One run of a node script: started detached on the node, followed over ssh, and resumed after a lost connection."""
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import re

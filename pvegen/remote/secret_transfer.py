@@ -3,8 +3,6 @@
 A secret's scope says where its value goes: once to the "cluster", to all "nodes" that take it, or to a single "node".
 """
 
-from __future__ import annotations
-
 import base64
 import sys
 from collections.abc import Callable, Mapping, Sequence

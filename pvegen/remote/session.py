@@ -4,8 +4,6 @@ A run has these stages: log in (`session_logins`), refuse unsafe joins (`newcome
 manual steps, and run the scripts (`node_runner`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from pathlib import Path

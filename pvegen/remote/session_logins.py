@@ -3,8 +3,6 @@
 A login finds a node's state: "member" of a cluster, "new" (never in one) or "standalone".
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pvegen.messages.errors import UserError

@@ -1,7 +1,5 @@
 """Prints the output of a session, or passes it to a monitor."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """What a session runs, and on which nodes; and the exit statuses of node scripts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """An ssh connection of pvegen's own that several commands use, so that they need only one login."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

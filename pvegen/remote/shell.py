@@ -1,7 +1,5 @@
 """Builds the shell commands that run on a node, from the files in `programs/`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

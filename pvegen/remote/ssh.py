@@ -1,7 +1,5 @@
 """Runs commands on a node with the workstation's ssh client, so that its configuration, agent and jump hosts apply."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import re

@@ -4,8 +4,6 @@ update.sh decides what is due. Its survey, a call without an action, reports all
 turn has up to four actions: `guests` moves its guests away, `packages` installs, `reboot`, and `back` returns them.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Sequence

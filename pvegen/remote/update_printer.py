@@ -6,8 +6,6 @@ A survey is the script's report on all nodes. After it, remote/update.py calls `
 and `add_line` for each line of its output. A marker is a prefix such as "pvegen-progress" that classifies a line.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from typing import TextIO

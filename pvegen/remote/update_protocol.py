@@ -6,8 +6,6 @@ names the next node and action. snippets/update/inspect/dialog.sh lists the mark
 The survey is the script's report on all nodes. The medium is the disk with the packages for air-gapped nodes.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

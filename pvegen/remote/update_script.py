@@ -1,7 +1,5 @@
 """Runs update.sh on a node over ssh, relays its output and confirmation prompt, and stops it if pvegen exits."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import subprocess

@@ -4,8 +4,6 @@
 steps and the messages of the scripts themselves.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from pvegen.compose import Script

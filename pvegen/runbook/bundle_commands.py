@@ -4,8 +4,6 @@ A bundle is the archive CLUSTER.tar, which carries the scripts to air-gapped nod
 launcher is the command `pvegen-bundle`, which runs a signed bundle. Nodes have it if the description lists signers.
 """
 
-from __future__ import annotations
-
 import shlex
 
 from pvegen.compose.all_nodes import ALL_NODES

@@ -1,7 +1,5 @@
 """The runbook's view of cluster-wide objects (storages, users, jobs), and the secrets that they need."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address
 from typing import Any

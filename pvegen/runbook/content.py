@@ -10,8 +10,6 @@ These values of a node's script decide its tasks:
 - "admits": whether it has the action `admit`, which lets joining nodes log in with root's password for a while.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Any

@@ -6,8 +6,6 @@ placed side by side without a gap, so that the network lines continue from node 
 A network's rail is its horizontal line. Its lane is the vertical line from there down to an interface.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

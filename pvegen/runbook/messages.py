@@ -1,7 +1,5 @@
 """Formats the messages of the node scripts, so that the runbook can quote their exact wording."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.shell.render import Renderer

@@ -4,8 +4,6 @@ They come from the Proxmox VE manuals and the built-in rules of its firewall. Th
 scripts' message catalogue, which also names them when a node has no quorum.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import View
 from pvegen.shell.render import Renderer
 from pvegen.tables.declaration import load_declaration

@@ -4,8 +4,6 @@ Each output format is a template of macros (`markdown.j2`, `html.j2`). Everythin
 the rules of that format, so template authors need not do it.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from typing import Any

@@ -1,7 +1,5 @@
 """One item of the runbook's checklist."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 

@@ -7,8 +7,6 @@ An interface is marked as `main` if it is the main bridge (`node.base`), and as 
 Its `ways` are its static routes.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.interface_view import Interface

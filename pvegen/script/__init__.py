@@ -1,7 +1,5 @@
 """The data model of a node script, before it is rendered as shell."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 # Takes the place of the network manager in scripts that manage no interface. Their runtime has no network code.

@@ -1,7 +1,5 @@
 """The possible effects of a description change on a running node, which `pvegen diff` reports."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 

@@ -1,7 +1,5 @@
 """The interface between a node script and the steps that a description adds with [[step]]."""
 
-from __future__ import annotations
-
 STEP_PREFIX = "site-"
 """The start of their names in a script. No built-in step has it."""
 SNIPPET = "site"

@@ -1,7 +1,5 @@
 """Embeds the awk programs of snippets/ in scripts. snippets/README.md describes them."""
 
-from __future__ import annotations
-
 from pvegen.shell import quote
 from pvegen.shell.snippets import read_builtin_file
 

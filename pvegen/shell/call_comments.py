@@ -7,8 +7,6 @@ A definition's comment has the form "want_file PATH: writes the file. More text.
 synopsis. A call gets "# writes the file" at its end if that fits, and otherwise the synopsis and the sentence above it.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Callable, Mapping

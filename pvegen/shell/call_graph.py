@@ -4,8 +4,6 @@ The shared code is the shell library in every node script. The search is textual
 call, and then counts each remaining word that is a function's name. So `retry ping_node` counts as a call of both.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

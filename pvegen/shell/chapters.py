@@ -12,8 +12,6 @@ The runtime is the code that every script has. A chapter has one of two sources:
 A piece is one rendered file. A chapter's first piece has the line "# CHAPTER NAME CHECKSUM".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from functools import cache

@@ -1,7 +1,5 @@
 """Writes and reads the checksum in a script's second line."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable
 

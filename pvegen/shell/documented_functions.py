@@ -1,7 +1,5 @@
 """Finds the shared shell functions that a [[step]] may call. docs/reference/words.md lists them."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from pvegen.script.site_steps import DOCUMENTED_FUNCTIONS

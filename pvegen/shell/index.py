@@ -3,8 +3,6 @@
 It depends only on the set of chapters, so it has no line numbers, checksums or versions.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Sequence
 from functools import cache

@@ -11,8 +11,6 @@ The kinds of shell files are:
 - program: a file that a script installs on the node.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

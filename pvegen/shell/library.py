@@ -5,8 +5,6 @@ To link a function is to copy its text into the script.
 An awk fragment is a shell variable awk_NAME that holds awk code.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache

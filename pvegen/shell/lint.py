@@ -7,8 +7,6 @@ In a `RenderedScript`, `head` is the node-specific part, and `own` is the same t
 code consists of the `runtime` and of optional modules, the `chapters`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

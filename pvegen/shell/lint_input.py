@@ -7,8 +7,6 @@ The node-specific part, `script.head`, assigns variables and then defines one fu
 shared code consists of the runtime, which every script has, and of optional modules, the chapters.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

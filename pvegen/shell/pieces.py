@@ -1,7 +1,5 @@
 """The rendered files of the shared shell code, and the checksums in their marker lines."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import NamedTuple
 

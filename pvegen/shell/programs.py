@@ -1,7 +1,5 @@
 """Embeds the standalone shell programs that a script installs on nodes."""
 
-from __future__ import annotations
-
 import textwrap
 
 from pvegen.shell import quote

@@ -5,8 +5,6 @@ rendering ends, quoted data is enclosed in marker characters. `strip_data` uses 
 only in their data.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Reads the short shell programs in pvegen/remote/programs, which the workstation and all_nodes.sh run on nodes."""
 
-from __future__ import annotations
-
 import textwrap
 from functools import cache
 from pathlib import Path

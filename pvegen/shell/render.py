@@ -14,8 +14,6 @@ Two kinds of markers exist during rendering. `marked_text` and `marked_head` hav
 encloses data. The option `marked` adds tags with template positions, which only tracing needs.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from typing import TYPE_CHECKING, Any, NamedTuple

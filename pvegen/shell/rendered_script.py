@@ -1,7 +1,5 @@
 """A rendered node script, and the template from which each of its lines comes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple, TypedDict
 

@@ -10,8 +10,6 @@ The functions of snippets/shared, called readers, are linked (copied into the sc
 calls are part of it, and each of the others is a chapter of its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, partial
 from itertools import groupby

@@ -7,8 +7,6 @@ A snippet is a template of shell code, and `site` is the user's folder of them. 
 overrides the template of the step "time".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -114,7 +112,7 @@ def _find_included_snippets(site: Path, names: list[str]) -> set[str]:
             continue
         try:
             parsed = environment.parse(textfile.read_text_file(str(site / name)))
-        except (jinja2.TemplateError, ValueError):
+        except jinja2.TemplateError, ValueError:
             continue
         for used in meta.find_referenced_templates(parsed):
             if used is None:  # a computed name could be any file

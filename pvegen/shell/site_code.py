@@ -4,8 +4,6 @@ With a [[step]] table, users add their own shell file, the site script, to the g
 values, "script" is the path of that file, "code" is its text, and "function" is the NAME in `step_NAME() {`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -6,8 +6,6 @@ A message has a key, and a text with {placeholders}. A check in a script uses up
 condition, KEY_failed the fault, and KEY_do the fix.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re
@@ -107,7 +105,7 @@ def list_folder(folder: str) -> list[str]:
     """Returns the names in a folder, without the files of file managers, or [] if the folder does not exist."""
     try:
         return [path.name for path in Path(folder).iterdir() if not is_file_manager_file(path)]
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return []
 
 

@@ -4,8 +4,6 @@ A Jinja extension tags each line of a template with its file name and line numbe
 removed after rendering.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Renders the steps of a node's own part: their shell functions, titles and explanations."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

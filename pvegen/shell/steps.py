@@ -6,8 +6,6 @@ A snippet is a step's shell template, and the step's values are the variables of
 its Proxmox VE commands through helper processes.
 """
 
-from __future__ import annotations
-
 import tomllib
 from functools import cache
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Every value that a snippet prints is quoted automatically (see `quote`).
 """
 
-from __future__ import annotations
-
 import os
 from typing import Any
 
@@ -59,7 +57,7 @@ class Templates:
         environment = self._config_environment if name.endswith(".conf") else self._environment
         try:
             return environment.get_template(name).render(values)
-        except (SnippetError, MemoryError):
+        except SnippetError, MemoryError:
             raise
         except Exception as error:  # a template can raise any exception
             snippet, line = self._locate_snippet_error(error, name)

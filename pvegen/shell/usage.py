@@ -5,8 +5,6 @@ which compose/__init__.py sets. For example, "by_api" is true for a node that jo
 the option --fingerprint and the shell function option_fingerprint.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pvegen.script import NO_NETWORK, Script

@@ -1,7 +1,5 @@
 """Stores compiled Jinja templates in the user's cache folder."""
 
-from __future__ import annotations
-
 import jinja2
 from jinja2.bccache import Bucket, bc_magic
 

@@ -6,8 +6,6 @@ it from the same source. Otherwise the value is computed again. A broken cache n
 A file has the CRC-32 of the rest, the Python version, a head that identifies the source, and the marshalled value.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import marshal
@@ -73,7 +71,7 @@ class Cache:
             with open(temporary, "xb", opener=_open_with_owner_only_mode) as file:
                 file.write(_compute_checksum(content) + content)
             os.replace(temporary, path)
-        except (OSError, ValueError):  # marshal raises ValueError for unsupported types, such as dates
+        except OSError, ValueError:  # marshal raises ValueError for unsupported types, such as dates
             with contextlib.suppress(OSError):
                 os.unlink(temporary)
 

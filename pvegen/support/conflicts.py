@@ -1,7 +1,5 @@
 """Reads a text in which git has marked merge conflicts."""
 
-from __future__ import annotations
-
 import re
 
 # The section after "|||||||" is the common ancestor, which git adds with merge.conflictStyle = diff3 or zdiff3.

@@ -1,7 +1,5 @@
 """Recognizes the files that file managers leave in every folder that they show."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 _NAMES = frozenset({".ds_store", "thumbs.db", "desktop.ini", ".directory"})

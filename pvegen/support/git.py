@@ -1,7 +1,5 @@
 """Runs git in the repository that contains a given folder, also when pvegen itself runs in a git hook."""
 
-from __future__ import annotations
-
 import io
 import os
 import subprocess

@@ -3,8 +3,6 @@
 The forms include the names by which a node's filter hides a value (SecretName in snippets/secrets/text.awk).
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 TOKEN_LENGTH = 12

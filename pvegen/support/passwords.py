@@ -4,8 +4,6 @@ This is a heuristic: a password is recognized by the text in front of it. Where 
 value must be random-looking too. password_forms.py has the patterns.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from functools import cache

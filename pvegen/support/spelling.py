@@ -1,7 +1,5 @@
 """Finds the closest match for a misspelled word."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

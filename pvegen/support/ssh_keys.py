@@ -1,7 +1,5 @@
 """The fingerprints of public SSH keys."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -1,7 +1,5 @@
 """Finds the data files in the tables' packages, without importing them."""
 
-from __future__ import annotations
-
 import os
 
 _TABLES = os.path.join(os.path.dirname(os.path.dirname(__file__)), "tables")

@@ -1,7 +1,5 @@
 """Reads the files that users write or copy, also if Notepad or PowerShell has saved them."""
 
-from __future__ import annotations
-
 import errno
 import os
 

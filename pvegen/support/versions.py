@@ -1,7 +1,5 @@
 """Orders the versions of pvegen."""
 
-from __future__ import annotations
-
 import re
 
 

@@ -1,7 +1,5 @@
 """Wraps text to the width of the terminal. A word, a path or a command is never split."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

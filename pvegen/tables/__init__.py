@@ -4,8 +4,6 @@ Each package has a class `Keys`, which declares its TOML keys. `Keys.OUTLINE` sa
 host table, such as [[file]], configures a node's operating system. A step is one part of a node's script.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import cast, get_args
 

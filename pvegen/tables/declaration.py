@@ -7,8 +7,6 @@ with all derived values, and `NodeView` is one node of it.
 prints on each node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple

@@ -5,8 +5,6 @@ changes, and their risks. An "entry" is one TOML table of an array, such as one 
 are paired by their name, or by their position if they have none. access/diff.py sets most of these hooks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """An object that a new description no longer has, and what happens to it."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pvegen.tables.fates import Fate

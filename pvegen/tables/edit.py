@@ -1,7 +1,5 @@
 """One difference between an old and a new description, as the functions that assess its risk get it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NamedTuple
 

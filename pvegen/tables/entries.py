@@ -4,8 +4,6 @@ A host table configures the system below Proxmox VE. Its entries are the tables 
 items of a list, such as `packages.install`.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model.declarations import Table

@@ -4,8 +4,6 @@ A host table, such as [[file]], configures a node's operating system. A plan is 
 confirms before an apply.
 """
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Literal
 

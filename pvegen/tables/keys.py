@@ -3,8 +3,6 @@
 These declarations are always loaded. The table's checks and script steps are loaded on demand; see declaration.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import ClassVar, Literal, NamedTuple
 

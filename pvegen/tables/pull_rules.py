@@ -11,8 +11,6 @@ It uses the methods of `PullRules` in four phases:
 `Facts` is the configuration that was collected from a node. A "dialog" is a form of the Proxmox VE web interface.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

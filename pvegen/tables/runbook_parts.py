@@ -1,7 +1,5 @@
 """The part of a table's declaration that the runbooks need. Their text is in pvegen/runbook/templates/."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import Any, NamedTuple
 

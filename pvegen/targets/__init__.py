@@ -4,8 +4,6 @@ Each target is defined by a TOML file in this folder, such as pve-9.toml. Its ke
 system's paths, service names and features.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import tomllib

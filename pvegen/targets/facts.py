@@ -9,8 +9,6 @@ This fact has the remark "knet, unicast" and two citations, which its field `mar
 confidence of its citations, here "read".
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

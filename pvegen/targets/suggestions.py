@@ -1,7 +1,5 @@
 """Suggests targets for misspelled or informal system names."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.support.spelling import find_closest_match

@@ -6,8 +6,6 @@ A key of such a file is called a fact, or property. Its comment must cite a sour
 An error is the text that follows the file's name in the report: ": MESSAGE" or ":LINE: MESSAGE".
 """
 
-from __future__ import annotations
-
 import os
 import re
 import tomllib

@@ -44,7 +44,7 @@ def find_edits(text: str) -> Iterator[Edit]:
 
 
 def _walk_code(node: ast.AST) -> Iterator[ast.AST]:
-    """Yields all nodes outside assertions and f-strings. Python 3.11 has no reliable positions within the latter."""
+    """Yields all nodes outside assertions and f-strings."""
     yield node
     for child in ast.iter_child_nodes(node):
         if not isinstance(child, ast.Assert | ast.JoinedStr):

@@ -1,7 +1,5 @@
 """The stages of `pvegen plan`, `apply` and `verify`, which build, run over ssh and report in one screen."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen.messages import catalogue

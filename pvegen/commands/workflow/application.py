@@ -6,8 +6,6 @@
   changes, and would therefore revert it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path

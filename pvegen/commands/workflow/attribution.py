@@ -8,8 +8,6 @@
 - An undo, or a removal at a console, is unseen if this git clone has never had that change. The clone is then stale.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The options, the start and the end of the commands that build a description and then connect to its nodes."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from typing import TYPE_CHECKING

@@ -4,8 +4,6 @@ A Session runs one action, such as plan or apply, on the nodes. Each script prin
 transcript, and writes its result to a file, the receipt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -4,8 +4,6 @@
 exit status of pvegen.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

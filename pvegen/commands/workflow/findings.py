@@ -4,8 +4,6 @@ A transcript is the parsed output of one node's script, and a finding is one fai
 suggested commands for the node's console into commands for the workstation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from itertools import groupby
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The `markers` of a plan are values from install_pve.sh: "next" is the action tha
 name if it would change, and "plan" the plan's checksum. An installation that has already begun has no checksum.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -5,8 +5,6 @@ files of the nodes' scripts. The fate of a deleted item says what happens to it:
 removed manually. An Attribution compares the description with the nodes' history of applies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pvegen.commands.workflow import workflow_message

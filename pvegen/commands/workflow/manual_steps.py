@@ -1,7 +1,5 @@
 """The manual steps that a running cluster needs before the scripts can be applied, as when a node leaves."""
 
-from __future__ import annotations
-
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
 from pvegen.messages import errors

@@ -4,8 +4,6 @@ A plan lists the changes that one node's script would make. `deployment` is the 
 options. An Outcome is the final text and the exit status of pvegen.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from pathlib import Path
 

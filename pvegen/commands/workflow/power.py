@@ -10,8 +10,6 @@ way to continue, and "refusal" the reason why nothing was changed. "done" names 
 Only update.sh is uploaded. The description may be a draft, so the nodes keep their own scripts.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Follows the scripts of one run, and prints only its progress and what cannot wait until its end."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Sequence
 

@@ -6,8 +6,6 @@ The facts are a node's present settings, and a snapshot is their translation int
 record has the facts after the last apply, which show whether the cluster or the description has changed since.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

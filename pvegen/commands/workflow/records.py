@@ -10,8 +10,6 @@ or `withdraw_apply` if they have refused. Each node has its own copy of the reco
 - `seen_removals`: for each object that was removed at a console, the working folders that have applied since.
 """
 
-from __future__ import annotations
-
 import getpass
 import hashlib
 import socket

@@ -1,7 +1,5 @@
 """The options of the commands that start from a description, and the follow-up commands that repeat them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

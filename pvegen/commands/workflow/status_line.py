@@ -1,7 +1,5 @@
 """Shows what a long run is doing, without filling the screen."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import threading

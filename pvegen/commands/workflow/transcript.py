@@ -16,8 +16,6 @@ Each step is a subtest. A marker line, "# progress" or "# warning", applies to t
     not ok 1 - STEP
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 

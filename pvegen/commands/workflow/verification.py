@@ -7,8 +7,6 @@ The summary combines all receipts. Each of its remarks has a message key (`code`
 removal deletes an undescribed object, and is blocked if no plan can make it, for example because the object is in use.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from pvegen.commands.workflow import workflow_message

@@ -9,8 +9,6 @@ sources that gives an answer:
 4. The step's metadata file. The steps in `edit.steps` already have this risk.
 """
 
-from __future__ import annotations
-
 from pvegen.comparison.deleted_keys import is_replaced, judge_deleted_key
 from pvegen.comparison.rules import cluster, nodes, old_format, time_servers
 from pvegen.describe.derivation.views import derive_cluster_settings

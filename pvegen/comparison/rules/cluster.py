@@ -1,7 +1,5 @@
 """The risks of changes to the keys of [cluster] that no script can change on a member."""
 
-from __future__ import annotations
-
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.targets import Target

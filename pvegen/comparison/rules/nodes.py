@@ -1,7 +1,5 @@
 """The risks of a new or removed node, and of a changed address of a node."""
 
-from __future__ import annotations
-
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit, Side
 

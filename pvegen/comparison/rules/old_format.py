@@ -1,7 +1,5 @@
 """The risk of the move from format 1 or 2, which are planned like format 3 although their scripts differed."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.time_servers import list_serving_nodes
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.shell.steps import get_step_metadata

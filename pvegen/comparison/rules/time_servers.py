@@ -1,7 +1,5 @@
 """The risk of changes to [time]."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.time_servers import list_serving_nodes
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.script.risks import Risk

@@ -1,7 +1,5 @@
 """Lets `pvegen diff` compare a description with a build of pvegen 0.1 or 0.2."""
 
-from __future__ import annotations
-
 from pvegen.comparison.baseline import Baseline
 from pvegen.compat.comparison.defaults import drop_legacy_defaults
 from pvegen.describe.derivation.views import View

@@ -3,8 +3,6 @@
 These versions wrote defaults into the manifest as if the user had set them.
 """
 
-from __future__ import annotations
-
 from pvegen.comparison.key_changes import find_description_changes
 from pvegen.comparison.variants import copy_with_value
 from pvegen.describe.derivation.views import View, derive_cluster_settings

@@ -1,7 +1,5 @@
 """The marker file of a medium from pvegen 0.12.0 is empty: it does not list the files that pvegen has written."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

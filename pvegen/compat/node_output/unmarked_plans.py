@@ -4,8 +4,6 @@ A plan lists the changes that a node script would make. A mark is a label that w
 or "NAME SUBJECT": for example "interrupts", or "removes /etc/motd".
 """
 
-from __future__ import annotations
-
 import re
 
 from pvegen.node_output.plans import plan_message

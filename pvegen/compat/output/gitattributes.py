@@ -1,7 +1,5 @@
 """Recognizes the .gitattributes files that earlier releases have written into a cluster's folder."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 

@@ -6,8 +6,6 @@ The interface with a node's main address is `node.main`, and is marked as `own`.
 configure it. With `address = "keep"`, a node keeps its present address, which the description therefore lacks.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections import Counter
 from collections.abc import Iterator

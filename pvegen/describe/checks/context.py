@@ -4,8 +4,6 @@ A path names a key of the description, such as ("node", 0, "address"). An invali
 value is a placeholder. Checks skip it, so that one fault gives one error.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.cluster_objects import (

@@ -1,7 +1,5 @@
 """Finds cycles in dependency graphs, such as stacked interfaces or cluster joins."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from graphlib import CycleError, TopologicalSorter
 

@@ -5,8 +5,6 @@ usually the value of its `ID_KEY`: a storage's ID, or a file's path. A scoped en
 to some `nodes`. Two files may therefore have the same path if they are for different nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pvegen.describe.checks.context import CheckContext

@@ -4,8 +4,6 @@ The main bridge, usually vmbr0, has the node's address, and the key `nic` names 
 `nic` is an error. A path names a key of the description, such as ("node", 0, "gateway").
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pvegen.describe.checks.context import CheckContext, truncate_names

@@ -5,8 +5,6 @@
 ("network", "gateway") if the node inherits it. `context.is_valid` is false for a key that already has an error.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.checks import static_routes
 from pvegen.describe.checks.addresses import explain_unusable_address, iter_primary_addresses, report_unusable_address
 from pvegen.describe.checks.context import CheckContext

@@ -5,8 +5,6 @@ key path if it has a [[node.interface]] table; otherwise it is only mentioned as
 `main` marks the main bridge or the interface in its place, and `own` the interface with the node's main address.
 """
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.checks import routed_guests

@@ -1,7 +1,5 @@
 """Checks that each corosync link has its own network and exactly one address on each node."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pvegen.describe.checks.addresses import iter_all_addresses

@@ -4,8 +4,6 @@ The first node creates the cluster. Each other node joins through a member, whic
 is the [[node]] table as written. `context.is_valid` is false for a key that already has an error.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.cycles import find_cycles
 from pvegen.describe.derivation.views import NodeView, sort_nodes_in_run_order

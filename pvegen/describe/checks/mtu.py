@@ -3,8 +3,6 @@
 An upper interface is a bridge, bond or VLAN. Its lowers are its ports, members or parent.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Checks node names, machine identifiers, domains and the time zone."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from pvegen.describe.checks.context import CheckContext

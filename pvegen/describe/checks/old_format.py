@@ -1,7 +1,5 @@
 """Refuses to build the formats of earlier releases. They still load as a baseline."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.model.description import FORMAT
 

@@ -1,7 +1,5 @@
 """Checks the options that `pvegen/pve/options.toml` declares. Types and versions are checked with their tables."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext

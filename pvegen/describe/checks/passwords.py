@@ -1,7 +1,5 @@
 """Checks that no text of a description has a literal password, because scripts and reviews would publish it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 

@@ -5,8 +5,6 @@ its ports. `keep` stands for `address = "keep"`. `is_table` means that an interf
 [[node.vlan]].
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext

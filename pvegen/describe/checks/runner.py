@@ -1,7 +1,5 @@
 """Runs the checks of this package, and those of the tables that a description uses."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pvegen.describe.checks import (

@@ -1,7 +1,5 @@
 """Checks that static routes are unique and have a reachable router."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.checks.addresses import explain_unusable_address, report_unusable_address

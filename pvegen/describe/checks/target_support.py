@@ -4,8 +4,6 @@ The target is the nodes' OS and Proxmox VE version, such as "pve-9". Its file in
 `facts` are the values for an error message. An interface's `lowers` are its ports, bond members or VLAN parent.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Checks how nodes authenticate each other: SSH keys, the join method and certificate fingerprints."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 from collections.abc import Iterator
@@ -75,7 +73,7 @@ def is_valid_public_key(kind: str, body: str) -> bool:
     """Return whether a public key consists of complete fields and starts with its key type (RFC 4253, 6.6)."""
     try:
         blob = base64.b64decode(body, validate=True)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         return False
     fields = []
     while len(blob) >= 4:

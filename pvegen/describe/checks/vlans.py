@@ -3,8 +3,6 @@
 `lowers` has the ports of a bridge, or the one parent of a VLAN.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 

@@ -6,8 +6,6 @@ An object's name is its ID with a prefix, as in "user/anna@pve". A plan is the l
 shows. A collection is a kind of object that pve/collections.toml declares, such as an HA resource.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pvegen.describe.derivation.views import View

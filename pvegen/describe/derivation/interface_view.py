@@ -1,7 +1,5 @@
 """The derived view of one network interface of a node."""
 
-from __future__ import annotations
-
 import ipaddress
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -6,8 +6,6 @@ The base is marked as `main`, and the carrier as `own`. `ways` are static routes
 `path` and `keys` record where the description sets an interface's values, so that errors can point there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

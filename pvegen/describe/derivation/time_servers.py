@@ -4,8 +4,6 @@ With `servers = ["pve1", "ntp.example.org"]`, pve1 is a serving node: pvegen con
 The other server is external.
 """
 
-from __future__ import annotations
-
 import ipaddress
 
 from pvegen.describe.derivation.views import NodeView, View

@@ -4,8 +4,6 @@ This also runs on invalid descriptions, because the checks inspect the derived v
 object keeps the path of its table, so that messages can point to it.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from dataclasses import dataclass, field
 from functools import cached_property

@@ -4,8 +4,6 @@
 class of its table. `Kind.base` names its TOML types, as in "string or integer".
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ Each case has its own message, because suggesting a similar key name would only 
 In a message's values, `right` is the corrected line, and `lines` are tables to add.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Callable, Iterator

@@ -3,8 +3,6 @@
 A row is a line's index. A table's name is its header without brackets, and its kind is its model class.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

@@ -4,8 +4,6 @@ A row is a line's index. A `Place` is (line, column, end line, end column), coun
 parser's error.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 

@@ -7,8 +7,6 @@ For example, the option `prune-backups = "keep-last=3,keep-daily=7"` gets the hi
 `keep_daily = 7`. A `Fault` is an error's name with the values for its message, of which `right` is the corrected text.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.diagnostics.examples import suggest_key_value_line

@@ -3,8 +3,6 @@
 A `Place` is (line, column, end line, end column), counted from 1; `place` is that of the parser's error.
 """
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.model.kinds import Kind

@@ -4,8 +4,6 @@ Both give hints for an unknown key in a description. For example, `gw` is a syno
 home of a `timezone` that was written in [network].
 """
 
-from __future__ import annotations
-
 from pvegen.describe.diagnostics.typos import fold_name
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.lookup import find_tables_with_key

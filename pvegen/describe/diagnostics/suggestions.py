@@ -4,8 +4,6 @@
 With `many`, the key is an array of such tables.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Any

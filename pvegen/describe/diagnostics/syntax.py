@@ -7,8 +7,6 @@ A row is a line's index. A `Place` is (line, column, end line, end column), coun
 parser's error. In a message's values, `right` is the corrected text, and `said` is tomllib's message.
 """
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.diagnostics import pasted_text

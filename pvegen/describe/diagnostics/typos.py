@@ -1,7 +1,5 @@
 """Finds the key that an unknown name misspells. A merely similar key, which has another meaning, is never returned."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

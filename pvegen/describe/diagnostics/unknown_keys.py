@@ -5,8 +5,6 @@ the key holds a table. A home is another table that has a key of that name. A `F
 for its message, of which `right` is the corrected line.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.diagnostics import suggestions

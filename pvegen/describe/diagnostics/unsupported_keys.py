@@ -4,8 +4,6 @@ For example, `port` in [ssh] gets the advice "no_ssh_port". A `GlossaryTerm` nam
 A `Fault` is an error's name with the values for its message. `kind` is the model class of the table at `path`.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model.characters import Fault

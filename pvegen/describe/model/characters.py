@@ -4,8 +4,6 @@ Values end up in shell scripts, configuration files and DNS, where only plain AS
 correct but are not, such as a Cyrillic letter in a Latin name, are reported with their position.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The base class of description tables, and the functions that declare their keys."""
 
-from __future__ import annotations
-
 import tomllib
 from typing import Any, ClassVar, NamedTuple
 

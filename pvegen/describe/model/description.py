@@ -7,8 +7,6 @@ The tables in this package and in `pvegen.tables` are the only definition of the
 `derived` documents what happens without the key.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import ListOf

@@ -1,7 +1,5 @@
 """The value types of a download, which [[file]] and [[storage.download]] share."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.kinds import make_regex_value_type
 
 _HOST = r"(?:[A-Za-z0-9][A-Za-z0-9._-]*|\[[0-9A-Fa-f:]+\])(?::[0-9]{1,5})?"

@@ -4,8 +4,6 @@ A kind converts one TOML value to a Python value, or raises InvalidValue. It als
 the reference, so that the converter, `pvegen schema` and the docs cannot disagree.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Callable, Iterator, Mapping

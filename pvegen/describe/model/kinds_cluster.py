@@ -4,8 +4,6 @@ A `Kind` has its name in the manual, its TOML type, a parser and a JSON Schema; 
 characters. `make_regex_value_type` takes that name, a pattern, the error for other values, and a maximum length.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import dataclass

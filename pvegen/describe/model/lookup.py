@@ -3,8 +3,6 @@
 A key's `kind` is its value type, or the class of its table. With `many`, the key is an array of such tables.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 

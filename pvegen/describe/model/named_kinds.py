@@ -3,8 +3,6 @@
 Those files declare keys of the description as data. A `Kind` is a value type, with its parser and its JSON Schema.
 """
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.model import kinds

@@ -4,8 +4,6 @@
 `derived` documents what happens without the key.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from typing import Any
 

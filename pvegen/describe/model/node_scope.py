@@ -4,10 +4,8 @@ Host tables configure a node's operating system. If two [[file]] entries have th
 `nodes = ["pve1"]`, then pve1 gets that entry, and all other nodes get the one without `nodes`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
@@ -19,7 +17,6 @@ class ScopedEntry(Protocol):
     nodes: tuple[str, ...]
 
 
-_Entry = TypeVar("_Entry", bound=ScopedEntry)
 _SCOPE = kinds.ListOf(kinds.NODE_NAME, at_least=1)
 
 
@@ -40,12 +37,12 @@ def is_scoped(entry: Table) -> bool:
     return "nodes" in entry.KEYS and entry.KEYS["nodes"].kind is _SCOPE
 
 
-def select_node_entries(entries: Sequence[_Entry], node: str, key: str) -> list[_Entry]:
+def select_node_entries[Entry: ScopedEntry](entries: Sequence[Entry], node: str, key: str) -> list[Entry]:
     """Return the entries that apply to a node, in the order of the description.
 
     `key` is the attribute that identifies an entry. A node's own entry takes the position of the one that it replaces.
     """
-    selected: dict[object, _Entry] = {}
+    selected: dict[object, Entry] = {}
     for entry in entries:
         if node in entry.nodes:
             selected[getattr(entry, key)] = entry

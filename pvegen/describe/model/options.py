@@ -1,7 +1,5 @@
 """Adds the options that `pvegen/pve/options.toml` declares to the tables of a description."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import Key, declare_optional_key
 from pvegen.describe.model.named_kinds import resolve_kind
 from pvegen.pve.options import FILES, load_options

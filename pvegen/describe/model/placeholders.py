@@ -3,8 +3,6 @@
 In a key's declaration, `kind` is its value type or the class of its table, and `many` marks an array of tables.
 """
 
-from __future__ import annotations
-
 import datetime
 import ipaddress
 from typing import Any

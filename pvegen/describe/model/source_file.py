@@ -1,7 +1,5 @@
 """The value type of keys that name a file beside the description, such as `source` in [[file]]."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re
@@ -52,7 +50,7 @@ class SourceFile:
         """Return the file that `to_record` has stored. Raises InvalidValue if the record is damaged."""
         try:
             return cls(SOURCE_FILE.parse(record["path"]).path, base64.b64decode(record["base64"], validate=True))
-        except (KeyError, TypeError, ValueError):
+        except KeyError, TypeError, ValueError:
             raise InvalidValue("invalid_source_path", value="") from None
 
 

@@ -3,8 +3,6 @@
 A key's declared name, which may have hyphens, is used only in code and in JSON output.
 """
 
-from __future__ import annotations
-
 import re
 
 

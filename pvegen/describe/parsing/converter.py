@@ -11,8 +11,6 @@ The data may come from a text whose syntax errors recovery.py has repaired and r
 BROKEN, and the name of a wrongly repeated table, such as a second [cluster], starts with the character AGAIN.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, NamedTuple

@@ -6,8 +6,6 @@ A `Read` is a file's text (`Source`), its TOML data and its syntax errors. A key
 class of its table. With `many`, the key is an array of such tables.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple

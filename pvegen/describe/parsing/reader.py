@@ -1,7 +1,5 @@
 """Reads a description file, decodes it and parses it as TOML."""
 
-from __future__ import annotations
-
 import os
 import stat
 import sys
@@ -144,7 +142,7 @@ def _parse_toml(source: Source, text: str, may_be_empty: bool) -> Read:
     """
     try:
         data = parse_toml(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         from pvegen.describe.diagnostics import pasted_text
 
         if other := pasted_text.detect_foreign_format(text):

@@ -8,8 +8,6 @@ A row is a line's index. A `Place` is (line, column, end line, end column), coun
 each `_Line` remembers its original row. In a diagnostic's values, `right` and `header` are the corrected text.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any, NamedTuple
 

@@ -4,8 +4,6 @@ A description may come from a pull request, and its source files end up in scrip
 is ever read, and neither is the metadata of version control, which can hold the CI system's access token.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import stat

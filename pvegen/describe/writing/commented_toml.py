@@ -1,7 +1,5 @@
 """Writes TOML with comments below table headers and after arrays of tables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -6,8 +6,6 @@ An interface's `lowers` are its ports, members or parent; the last `further_port
 A node's `base` is its main bridge or the interface in its place, and `main` is the interface with its address.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Generates the JSON Schema (draft 2020-12) of a description from the model."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model.declarations import REQUIRED, Key, Table

@@ -1,7 +1,5 @@
 """Generates the starter description that `pvegen init` writes from a few answers."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Iterator, Sequence

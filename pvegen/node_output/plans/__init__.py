@@ -1,7 +1,5 @@
 """Reads the plans that `sh NODE.sh plan` saves, as untrusted input, and combines them into one summary for review."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen.messages import catalogue

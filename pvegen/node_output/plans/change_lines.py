@@ -12,8 +12,6 @@ or a Proxmox VE "object", and its field `object` is the name, such as "/etc/host
 "before CHECKSUM" and "after CHECKSUM", with "none" for a file that does not exist.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@
 `change.object` is its path.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

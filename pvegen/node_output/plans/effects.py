@@ -5,8 +5,6 @@ as "irreversible" or "removes /etc/motd". The mark "conditional" means that the 
 change of the kind "removal" deletes an object that the description lacks, and gets a line of its own.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

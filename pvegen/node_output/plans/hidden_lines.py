@@ -4,8 +4,6 @@ A node replaces each possible secret in a plan with HIDDEN, the text "(hidden)".
 numbers from `list_hidden_lines`, reads those lines from the node's files, and passes them to `insert_hidden_lines`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from pvegen.node_output.plans.diffs import HIDDEN, DiffLine, parse_diff

@@ -9,8 +9,6 @@ A plan lists the changes that a node script would make, such as "change names fi
 labels that warn of an effect, such as "irreversible" or "removes /etc/motd".
 """
 
-from __future__ import annotations
-
 import codecs
 import re
 from collections.abc import Sequence

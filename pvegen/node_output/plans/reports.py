@@ -4,8 +4,6 @@ A plan lists the changes that one node's script would make, and its `code` is it
 labels such as "irreversible". The effects, or decisions, are the risks that the user should weigh, such as reboots.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Callable, Iterator, Sequence

@@ -5,8 +5,6 @@ effect, such as a removal or a reboot, needs the user's decision. `merge_in_orde
 list of pairs: an item, and the nodes that have it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

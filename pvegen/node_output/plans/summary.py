@@ -1,10 +1,8 @@
 """Combines the plans of one cluster: identical changes and notes are merged."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pvegen.node_output.plans import plan_error, plan_message
 from pvegen.node_output.plans.parser import Change, SavedPlan
@@ -16,7 +14,6 @@ from pvegen.shell.steps import load_step_metadata
 
 RISK_LEVELS = ("irreversible", "disks", "network", "access", "kernel", "unknown", "cluster", "service", "low")
 """From the highest risk to the lowest. The JSON report has them. "unknown" is for a step that is not built in."""
-_Item = TypeVar("_Item", bound=Hashable)
 _LEVEL_OF_STEP_RISK = {
     Risk.ERASES: "disks",
     Risk.LINK_DROPS: "network",
@@ -143,7 +140,7 @@ def _merge_changes(plans: Sequence[SavedPlan]) -> list[SharedChange]:
     return [SharedChange(change, assess_risk(change), nodes) for change, nodes in merge_in_order(changes)]
 
 
-def merge_in_order(items_by_node: Mapping[str, Sequence[_Item]]) -> list[tuple[_Item, list[str]]]:
+def merge_in_order[Item: Hashable](items_by_node: Mapping[str, Sequence[Item]]) -> list[tuple[Item, list[str]]]:
     """Merge the nodes' lists into one that keeps their order, and return each item with the nodes that have it.
 
     An item that one node has twice is listed twice.
@@ -151,11 +148,11 @@ def merge_in_order(items_by_node: Mapping[str, Sequence[_Item]]) -> list[tuple[_
     For example, {"pve1": [a, c], "pve2": [b, c]} gives [(a, ["pve1"]), (b, ["pve2"]), (c, ["pve1", "pve2"])].
     """
     # A key is an item with the number of its occurrence on a node.
-    order: list[tuple[_Item, int]] = []
-    nodes: dict[tuple[_Item, int], list[str]] = {}
+    order: list[tuple[Item, int]] = []
+    nodes: dict[tuple[Item, int], list[str]] = {}
     for node, items in items_by_node.items():
-        occurrences = Counter[_Item]()
-        new_keys: list[tuple[_Item, int]] = []
+        occurrences = Counter[Item]()
+        new_keys: list[tuple[Item, int]] = []
         for item in items:
             occurrences[item] += 1
             key = item, occurrences[item]

@@ -1,7 +1,5 @@
 """Formats the status of several clusters, with one row for each: as text, as JSON, or as an HTML page."""
 
-from __future__ import annotations
-
 import html
 import json
 from collections.abc import Sequence

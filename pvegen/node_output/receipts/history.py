@@ -1,7 +1,5 @@
 """Finds the commit that introduced the script that a node ran, by searching the Git history for its digest."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path
@@ -116,6 +114,6 @@ def _read_git_output(folder: Path, *words: str) -> str | None:
     """Return the output of a Git command, or None if it fails or Git is not installed."""
     try:
         done = run_git(folder, *words)
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return None
     return done.stdout.decode(errors="replace") if done.returncode == 0 else None

@@ -1,7 +1,5 @@
 """Formats the summary of receipts as a self-contained HTML page. All text from nodes is escaped."""
 
-from __future__ import annotations
-
 import html
 
 from pvegen.node_output.receipts.summary import Build, Summary

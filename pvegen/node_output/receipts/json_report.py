@@ -4,8 +4,6 @@
 is a message key, and its `facts` are the values of that message's placeholders.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Any

@@ -13,8 +13,6 @@ A receipt is the result file of one run of a node script, with lines "KEY VALUE"
     digest CHECKSUM                     of all earlier lines
 """
 
-from __future__ import annotations
-
 import ipaddress
 import json
 import re
@@ -319,5 +317,5 @@ def _parse_cluster_members(receipt: Receipt, text: str) -> None:
         receipt.quorate = cluster.get("quorate") == 1
         valid_names = [name for name in online if _WORD.fullmatch(name)]
         receipt.members = {name: online[name] for name in valid_names[:MOST_NODES]}
-    except (ValueError, AttributeError, TypeError, RecursionError):
+    except ValueError, AttributeError, TypeError, RecursionError:
         return

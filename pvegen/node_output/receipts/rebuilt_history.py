@@ -3,8 +3,6 @@
 With `commit_scripts = false`, the recent commits that have changed the manifest are built again in memory.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from functools import cached_property
@@ -41,7 +39,7 @@ class RebuiltHistory:
         """Return a recent commit whose build gives the node a script with this digest."""
         try:
             return next((build for build in self._builds if self._compute_digest(build.commit, node) == digest), None)
-        except (OSError, subprocess.SubprocessError):
+        except OSError, subprocess.SubprocessError:
             return None
 
     def _compute_digest(self, commit: str, node: str) -> str | None:
@@ -67,7 +65,7 @@ def read_committed_manifest(folder: Path, commit: str) -> Manifest | None:
     """Return the manifest that a built folder had at a commit, or None if git has no valid one."""
     try:
         return parse_manifest(_read_file(folder, commit, MANIFEST).decode())
-    except (ValueError, OSError, subprocess.SubprocessError):
+    except ValueError, OSError, subprocess.SubprocessError:
         return None
 
 

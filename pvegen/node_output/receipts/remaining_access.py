@@ -4,8 +4,6 @@ A node's receipt names what its own script knows. For a node that runs another b
 read from git, and compared with the current one.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from pathlib import Path

@@ -11,8 +11,6 @@ A receipt is the result file of one run of a node script. Its `call` is the acti
 - next_whole: only some steps have run.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import time

@@ -5,8 +5,6 @@ the administrator in `manual`. `message_ids` maps each text to its message key, 
 the script has stopped early, if it has.
 """
 
-from __future__ import annotations
-
 from pvegen.node_output.receipts.parser import Receipt
 
 # Keys of script messages. Receipts from before 0.5.0 have no IDs, and get the general advice.

@@ -9,8 +9,6 @@ The status comes from the receipts, the result files of the nodes' scripts. A re
 - CODE_status: likewise, but for an action that does not print this advice in its own last line.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
@@ -195,7 +193,7 @@ def _format_build_status(summary: Summary, built: Build | None, node: str) -> st
 def _format_timestamp(seconds: int) -> str:
     try:
         return time.strftime("%Y-%m-%d %H:%MZ", time.gmtime(seconds))
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         return "?"
 
 

@@ -4,8 +4,6 @@ The summary is the cluster's status according to the receipts, the result files 
 message key (`code`) with the values of its placeholders (`facts`), such as Remark("next_reboot", {"node": "pve2"}).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 
 from pvegen.node_output.receipts import tasks

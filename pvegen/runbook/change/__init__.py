@@ -7,8 +7,6 @@ A part is one manual operation, such as the removal of a node. parts.py lists th
 example, is the join of a node. A part's `facts` are the values for its text, such as the node's name.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Decides which cluster members can get a new address in place, without leaving the cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import NamedTuple

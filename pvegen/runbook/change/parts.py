@@ -11,8 +11,6 @@ templates/change.j2 turns each part into instructions, and steps.py into the num
 object, such as a user, is in the old description only. It needs a manual step if no script removes it (`Fate.STAYS`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 

@@ -4,8 +4,6 @@ The result is a list of manual operations (`Part`), such as the removal of a nod
 its instructions, in which "by" is the member that runs the commands. parts.py lists the kinds.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Mapping

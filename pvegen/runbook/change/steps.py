@@ -18,8 +18,6 @@ A step has a kind of its own, which names its file in `shell/`. An operation exp
 Each step becomes one line of the script, such as `step 4 3 pve1 'pve3 is removed from the cluster' out pve3`.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Access control of Proxmox VE: realms, roles, groups, users, tokens, pools and permissions."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.access.model import Acl, Group, Pool, Realm, Role, Token, User
 from pvegen.tables.keys import Deletion, Outline, TableKeys

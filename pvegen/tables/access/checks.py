@@ -1,7 +1,5 @@
 """Checks users, realms, roles and permissions for unknown references and for features that the target lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import product
 

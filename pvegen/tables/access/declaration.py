@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.access import checks, diff, plan, probe, pull
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 

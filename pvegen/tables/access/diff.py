@@ -4,8 +4,6 @@ A holder is a group, user or token. `pvegen diff` compares "parts": copies of an
 named like "/vms anna@pve". `DiffRules` explains the hooks at the end of this file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

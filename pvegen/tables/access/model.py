@@ -1,7 +1,5 @@
 """The tables for realms, users and permissions."""
 
-from __future__ import annotations
-
 from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf

@@ -4,8 +4,6 @@ A grant is one role of one holder on one path. A holder is a user, a token or "@
 each object that only the old description has, such as {"user/anna@pve": Fate.REMOVED}.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.model.description import Description
 from pvegen.pve.text import escape_non_ascii
 from pvegen.tables.access.model import Acl

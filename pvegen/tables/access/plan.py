@@ -6,8 +6,6 @@
 - `realm_subjects`: the undescribed users and groups that a realm's sync or login creates.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterator
 from typing import Any, Literal

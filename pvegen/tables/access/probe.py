@@ -5,8 +5,6 @@ comments for the new description, by key path. An `ImportedTable` has the TOML t
 left out, which become comments.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence

@@ -8,8 +8,6 @@ names such as "user/anna@pve". Pull never adds a "foreign" object, which a realm
 "job". A "dialog" is a form of the web interface. `except` in [exclusive] names the objects that are left to others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from itertools import product
 from typing import ClassVar

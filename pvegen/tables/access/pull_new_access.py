@@ -5,8 +5,6 @@ entry has all `roles` of one `holder` (a user, group or token) on one `path`. It
 that do not apply below that path.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping
 from functools import partial

@@ -4,8 +4,6 @@ A holder is a group ("@ops"), a user ("anna@pve") or a token ("anna@pve!backup")
 several holders. An entry is named "acl/PATH:HOLDER", and has the values `path`, `holder`, `roles` and `not_propagated`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple

@@ -4,8 +4,6 @@ For example, a user has PVEAdmin on / and PVEAuditor on /vms. Removing the secon
 /vms. A holder is a user, a token or "@GROUP".
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple

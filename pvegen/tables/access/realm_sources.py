@@ -1,7 +1,5 @@
 """Finds out which users, groups and memberships a realm maintains itself, by a sync or at each login."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

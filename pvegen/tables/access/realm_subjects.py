@@ -1,7 +1,5 @@
 """Finds the users and groups that a description refers to, and leaves to one of its realms to create."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.description import Description
 from pvegen.pve.access import SYNC_SINCE
 from pvegen.pve.text import escape_non_ascii

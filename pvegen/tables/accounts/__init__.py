@@ -1,7 +1,5 @@
 """Who can log in to a node: [[account]], [[linux_group]], root's keys and password logins."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.accounts.model import LOGIN_KEY_EXAMPLE, Account, LinuxGroup, split_login_key
 from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep

@@ -1,7 +1,5 @@
 """Checks [[account]], root's keys, and that somebody can still log in without passwords."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pvegen.describe.checks.context import CheckContext, truncate_names

@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.accounts import checks, key_uses, plan, probe, probe_root_keys
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 from pvegen.tables.diff_rules import DiffRules

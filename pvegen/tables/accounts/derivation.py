@@ -1,7 +1,5 @@
 """Derives who can log in to a node, and how."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.node import Node
 from pvegen.describe.model.node_scope import select_node_entries

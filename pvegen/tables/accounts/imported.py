@@ -7,8 +7,6 @@
 The name of an account, or of its key or group, ends with "@NODE" unless all nodes have it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pvegen.describe.model.description import Description

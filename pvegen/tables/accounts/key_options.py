@@ -1,7 +1,5 @@
 """Validates the options of an SSH key. sshd ignores a key with a bad option (sshauthopt_parse in OpenSSH)."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Callable

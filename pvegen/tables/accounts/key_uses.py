@@ -1,7 +1,5 @@
 """The places that give an SSH key a login, for `pvegen diff`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pvegen.describe.model.description import Description

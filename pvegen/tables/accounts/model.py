@@ -1,7 +1,5 @@
 """The [[account]] and [[linux_group]] tables, and the SSH keys with which administrators log in."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.model import kinds

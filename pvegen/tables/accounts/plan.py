@@ -4,8 +4,6 @@ The store is a node's record of the changes that scripts have made. The template
 described, and must therefore be neither undone nor removed. `maker` is the node that edits cluster-wide files.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -13,8 +13,6 @@ word is the kind:
 A node also keeps a record of each setting that a script has applied, so that a later script can undo the setting.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Any

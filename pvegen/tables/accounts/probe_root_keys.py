@@ -15,8 +15,6 @@ never printed, and otherwise "plain":
     SHA256:uNiVzt... plain ssh-ed25519 AAAAC3Nz... anna@laptop
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 

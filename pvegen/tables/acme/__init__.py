@@ -1,7 +1,5 @@
 """[acme] and the nodes' ACME domains: certificates from an ACME server."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.acme.model import Acme
 from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep

@@ -1,7 +1,5 @@
 """Checks of ACME accounts and of each node's ACME domains. DNS plugins are checked as a collection."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView
 from pvegen.document.source import Path

@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.acme import checks, plan, probe, pull, risks, runbook
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 

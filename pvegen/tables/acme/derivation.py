@@ -1,7 +1,5 @@
 """The ACME domains of a node, from both tables that can name them."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.node import Node
 from pvegen.pve.acme import STANDALONE

@@ -1,7 +1,5 @@
 """The tables of ACME accounts and of a node's ACME domains. DNS plugins are a collection in `pve/collections.toml`."""
 
-from __future__ import annotations
-
 import binascii
 import re
 from contextlib import suppress

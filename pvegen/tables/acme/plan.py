@@ -3,8 +3,6 @@
 Each `_plan_*` function returns the variables for the shell template of one step, such as `acme_ca.step.sh`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -8,8 +8,6 @@ The input is the "facts": the lines that probe.sh prints on each node. After "ac
 - "name DOMAIN": a name in the node's present certificate.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """How `pvegen pull` treats ACME accounts. The plugins are a collection."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import View
 from pvegen.probe.facts import Facts
 from pvegen.pve.harmless import HIDDEN

@@ -1,7 +1,5 @@
 """The risks of changes to ACME accounts and to a node's ACME domains."""
 
-from __future__ import annotations
-
 from pvegen.script.risks import Risk
 from pvegen.tables.acme.derivation import list_acme_domains
 from pvegen.tables.edit import ChangedStep, Edit

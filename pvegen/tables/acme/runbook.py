@@ -1,7 +1,5 @@
 """The template values for [acme] in the runbooks: the generated instructions for setting up or changing a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """[bundle]: the keys whose bundles the nodes accept, and the launcher that verifies them."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.accounts.model import LOGIN_KEY_EXAMPLE, split_login_key
 from pvegen.tables.bundle.model import BundleSigning

@@ -1,7 +1,5 @@
 """Checks the keys of [bundle], and that the target can verify their signatures."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 from pvegen.tables.accounts.checks import check_public_keys
 

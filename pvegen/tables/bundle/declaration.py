@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.bundle import checks, plan, probe, risks
 from pvegen.tables.declaration import Declaration, Planner
 from pvegen.tables.diff_rules import DiffRules

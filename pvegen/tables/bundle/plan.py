@@ -1,7 +1,5 @@
 """Template values for the step that installs the signers and the launcher."""
 
-from __future__ import annotations
-
 import shlex
 from pathlib import Path
 

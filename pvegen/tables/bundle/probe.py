@@ -1,7 +1,5 @@
 """Imports the signers that node scripts have installed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The risks of changing [bundle], for `pvegen diff`."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.description import Description
 from pvegen.script.risks import Risk
 from pvegen.tables.accounts.key_uses import make_key_uses

@@ -1,7 +1,5 @@
 """[ceph] and the nodes' OSDs."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.ceph.model import Ceph
 from pvegen.tables.keys import Deletion, Outline, TableKeys

@@ -4,8 +4,6 @@
 stands for a data pool and a metadata pool: `split_settings` returns the settings of each real pool, by name.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext, UnsafeChoice
 from pvegen.describe.checks.entries import check_node_is_described
 from pvegen.document.source import Path

@@ -1,7 +1,5 @@
 """Checks the DB and WAL devices of [[node.osd]]. The checks of local disks report a disk that has another use too."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 from pvegen.document.source import Path
 from pvegen.tables.ceph.model import OSD_DEVICE_KEYS, Osd

@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.ceph import checks, checks_osds, plan, probe, risks, runbook
 from pvegen.tables.declaration import Declaration, Planner, Probe
 from pvegen.tables.diff_rules import DiffRules

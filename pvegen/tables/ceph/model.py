@@ -1,7 +1,5 @@
 """The [ceph] table, with its pools and file systems."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from pvegen.describe.model import kinds, kinds_cluster

@@ -3,8 +3,6 @@
 The initializing node is the "maker". Only an erasure-coded pool has `k` and `m`, its numbers of data and coding chunks.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View, find_addresses_in_network, sort_nodes_in_run_order

@@ -9,8 +9,6 @@ probe.sh prints facts of the form "ceph TOPIC VALUE". Apart from those on pools 
 - "silent": Ceph has not answered.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Sequence

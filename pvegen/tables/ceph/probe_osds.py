@@ -9,8 +9,6 @@ The parameter `ceph` has the lines ("facts") that probe.sh has printed on the no
 - "partition": the data partition of an OSD that the old tool ceph-disk has created.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

@@ -15,8 +15,6 @@ The "facts" are lines that probe.sh prints on a node. After the word "ceph", the
     fs NAME METADATA_POOL DATA_POOL...
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple

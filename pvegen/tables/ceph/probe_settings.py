@@ -1,7 +1,5 @@
 """Imports Ceph's configuration database into `[ceph.config]`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from typing import Any

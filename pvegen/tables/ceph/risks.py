@@ -7,8 +7,6 @@ An edit is one changed key or table, with a path such as ("ceph", "pool", 0, "si
 own `edit.was` and `edit.now` are the old and the new value at that path.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

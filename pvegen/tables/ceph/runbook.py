@@ -1,7 +1,5 @@
 """The runbooks' data for [ceph]."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ Each is known to hold no secret, to need no restart, and not to cut off a daemon
 src/common/options/*.yaml.in in Ceph.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from pvegen.describe.model import kinds

@@ -1,7 +1,5 @@
 """A node's custom certificate for the web interface."""
 
-from __future__ import annotations
-
 from pvegen.tables.keys import Deletion, Outline, TableKeys
 
 

@@ -1,7 +1,5 @@
 """Checks that the target can install a custom certificate."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 
 SINCE = "5.2"

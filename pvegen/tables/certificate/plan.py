@@ -1,7 +1,5 @@
 """The values of the step `certificate`: a custom certificate that the administrator installs with `secret`."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import Step
 from pvegen.targets import Target

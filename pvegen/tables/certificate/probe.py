@@ -1,7 +1,5 @@
 """Imports whether a node has a custom certificate that its administrator maintains."""
 
-from __future__ import annotations
-
 from pvegen.probe import import_message
 from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Notes

@@ -3,8 +3,6 @@
 `_build_values` is for setting up a cluster, and `_build_change_values` for going from an old description to a new one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The cluster-wide objects that `pvegen/pve/collections.toml` defines, such as HA rules and SDN zones."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.tables.collections.model import declare_cluster_object_tables

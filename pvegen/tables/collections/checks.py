@@ -4,8 +4,6 @@ A collection is one kind of object, such as "sdn.zone". A `table` is one describ
 such as ("sdn", "zone", 0). `since` and `until` are the Proxmox VE versions that introduced and removed a feature.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

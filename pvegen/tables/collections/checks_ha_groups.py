@@ -3,8 +3,6 @@
 It follows migrate_groups_to_rules and migrate_groups_to_resources in PVE::HA::Groups.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

@@ -1,7 +1,5 @@
 """Checks that Proxmox VE will accept the described HA rules together."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 from pvegen.pve.collections import list_described_objects
 from pvegen.pve.ha_rules import Rule, find_conflicts, parse_node_priorities

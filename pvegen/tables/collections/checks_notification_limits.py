@@ -1,7 +1,5 @@
 """Checks the lengths and formats that proxmox-notify enforces. The API schema of Proxmox VE does not state them."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Checks that notification matchers are valid and can match, and that backup jobs notify as described."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Checks SDN VNets and subnets against their zone (PVE::Network::SDN::Zones::*), and the zones' DHCP servers."""
 
-from __future__ import annotations
-
 import re
 from ipaddress import ip_address, ip_network
 from typing import Any

@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.collections import (
     checks,
     checks_ha_rules,

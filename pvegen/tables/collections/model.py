@@ -4,8 +4,6 @@ A collection is one kind of object, such as "sdn.zone". Its class is created at 
 as a handwritten subclass of `Table`.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model import kinds

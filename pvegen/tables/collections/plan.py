@@ -4,8 +4,6 @@ A collection is one kind of object, such as "ha.rule", and "ha" is its group. A 
 the template values, a "thing" is an object, named "FILE/ID" by its file in /etc/pve.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """The nodes on which the described HA resources may run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ A collection is one kind of object, such as "sdn.zone". The input ("facts") has 
 files, each after the file's name, such as "sdn/zones.cfg vlan: lan". HIDDEN replaces a value that may be secret.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 Pull copies changes that were made in the cluster into the description. `PullRules` documents the attributes.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from pvegen.describe.derivation.views import View

@@ -1,7 +1,5 @@
 """The risks of changes to cluster objects that differ from the usual risk of their step."""
 
-from __future__ import annotations
-
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 

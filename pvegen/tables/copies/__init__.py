@@ -1,7 +1,5 @@
 """[copies]: scheduled, encrypted copies of /etc/pve."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.copies.model import Copies
 from pvegen.tables.keys import Deletion, Outline, TableKeys

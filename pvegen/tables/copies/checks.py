@@ -1,7 +1,5 @@
 """Checks the storage of [copies]. Each node tests for itself that a directory is not on its system disk."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pvegen.describe.checks.context import CheckContext, truncate_names

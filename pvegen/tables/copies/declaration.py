@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.copies import checks, plan, probe, risks
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 

@@ -1,7 +1,5 @@
 """The [copies] table."""
 
-from __future__ import annotations
-
 from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_toml_key
 

@@ -1,7 +1,5 @@
 """The step `copy`. It is not named like its table, because the folder `copies` of a node's store is already in use."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.pve.timers import get_period
 from pvegen.script import Step

@@ -1,7 +1,5 @@
 """The risks of changing [copies], for `pvegen diff`."""
 
-from __future__ import annotations
-
 from pvegen.script.risks import Risk
 from pvegen.tables.copies.model import DEFAULT_KEEP
 from pvegen.tables.edit import ChangedStep, Edit

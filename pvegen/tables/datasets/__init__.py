@@ -1,7 +1,5 @@
 """[[dataset]]: ZFS datasets and their properties."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.datasets.model import Dataset
 from pvegen.tables.keys import Deletion, Outline, TableKeys

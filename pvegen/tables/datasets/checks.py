@@ -1,7 +1,5 @@
 """Checks of [[dataset]]: the names that belong to the system or to guests, and properties that cannot be set."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.document.source import Path

@@ -1,7 +1,5 @@
 """The [[dataset]] table: a ZFS file system, with the properties that can be changed while it is in use."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The values of the step `datasets`: a node's described datasets, those of its storages, and their parents."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

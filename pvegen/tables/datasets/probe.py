@@ -1,7 +1,5 @@
 """Imports the ZFS datasets from the lines that probe.sh prints on each node, such as "dataset tank/media atime off"."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.probe.context import ImportContext

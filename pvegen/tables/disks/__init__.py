@@ -1,7 +1,5 @@
 """Pools on a node's own disks, and the limit of the ZFS cache."""
 
-from __future__ import annotations
-
 from pvegen.tables.keys import Deletion, Outline, TableKeys
 
 _KEYS = ("node.zfs", "node.lvmthin", "node.directory", "node.zfs_arc_max")

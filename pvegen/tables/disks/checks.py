@@ -1,7 +1,5 @@
 """Checks of pools on a node's own disks: their names, their number of disks, and that each disk has only one use."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pvegen.describe.checks.context import CheckContext

@@ -1,7 +1,5 @@
 """A node's ZFS pools, thin pools and directories as one list, with the storage that each of them adds."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pvegen.describe.derivation.views import NodeView, View

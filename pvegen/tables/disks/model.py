@@ -1,7 +1,5 @@
 """The tables of pools on a node's own disks. Their keys are the parameters of Proxmox VE's disk API."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

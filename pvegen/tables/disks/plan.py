@@ -1,7 +1,5 @@
 """The values of the step `disks`: a node's ZFS pools, thin pools and directories, and its ZFS ARC limit."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View

@@ -9,8 +9,6 @@ without "disk". The first word is the topic. Most topics are explained where the
 - "zfs-option NAME": an option of the kernel module.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

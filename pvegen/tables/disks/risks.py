@@ -1,7 +1,5 @@
 """The risks of changes to a node's ZFS pools, thin pools and directories."""
 
-from __future__ import annotations
-
 from pvegen.pve.disks import VDEV_CLASSES
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit

@@ -1,7 +1,5 @@
 """[exclusive]: the tables whose undescribed objects are removed."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.exclusive.model import Exclusive
 from pvegen.tables.keys import Deletion, Outline, TableKeys

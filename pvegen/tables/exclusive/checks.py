@@ -4,8 +4,6 @@ A pattern in `except`, such as "user/*@pve", protects the matching objects. The 
 that would be removed. `CheckContext.report_undescribed_object` checks most references, and this module the rest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pvegen.describe.checks.context import CheckContext

@@ -8,8 +8,6 @@ the names of accounts/imported.py and firewall/imported.py, it has:
 The last is a key with an unsafe value. It is reset or reported only while its object is described.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 

@@ -19,8 +19,6 @@ program snippets/exclusive/model.awk:
     used storage/backup [copies]        the table [copies] uses this object
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

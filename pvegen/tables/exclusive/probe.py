@@ -8,8 +8,6 @@ that protects objects by name, such as "user/anna@pve" or "member/GROUP:USER".
 `view` is that description after validation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 from typing import Any

@@ -1,7 +1,5 @@
 """[[file]]: files and directories on the nodes, and [values] for their templates."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model.declarations import declare_table_array

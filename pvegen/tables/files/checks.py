@@ -1,7 +1,5 @@
 """Checks the [[file]] entries."""
 
-from __future__ import annotations
-
 import re
 import stat
 

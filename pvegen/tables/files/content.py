@@ -6,8 +6,6 @@ Each line starts with the margin "|". Binary content is in Base64. In escaped te
 digits is a byte, and a backslash at the end of a line removes its newline.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Checks what the [[file]] entries contain: templates, single lines and commands."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.checks.context import CheckContext

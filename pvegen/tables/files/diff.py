@@ -1,7 +1,5 @@
 """Shows the keys of a [[file]] that a reviewer must see although they are no content, and names its secrets."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -3,8 +3,6 @@
 In `lines = { "UMASK" = "UMASK 027" }` of a [[file]], the key is the start of the line that the value replaces.
 """
 
-from __future__ import annotations
-
 import re
 
 # The indentation and an optional "#", ";" or "//", such as the "# " of "# Port 22".

@@ -1,7 +1,5 @@
 """The [[file]] table."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

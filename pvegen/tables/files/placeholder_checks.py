@@ -1,7 +1,5 @@
 """Checks that no placeholder or template syntax of a [[file]] reaches a node by accident."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

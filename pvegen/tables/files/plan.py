@@ -4,8 +4,6 @@ Each step is a shell template with the values from this module. An entry is one 
 applied entry in its "store", so that a later script can undo the entries that were deleted from the description.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reports each [[file]] that its program would ignore or read wrongly, such as a cron job with a dot in its name."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The rules of the programs that read a whole folder, such as cron and APT. They are in `readers.toml`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import cache

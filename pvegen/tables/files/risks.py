@@ -4,8 +4,6 @@ An edit is one changed key or entry, with a path such as ("file", 0, "mode") or 
 and new value, and `steps` are the steps of the node scripts that it changes.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_validating_program
 from pvegen.script.risks import Risk, get_rank

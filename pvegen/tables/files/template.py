@@ -1,7 +1,5 @@
 """Fills in the placeholders of a [[file]] with `template = true`. There are only names, and no logic."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.derivation.views import NodeView, View

@@ -1,7 +1,5 @@
 """Finds the time sources and other directives that [[file]] adds to chrony."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.derivation.views import NodeView, View

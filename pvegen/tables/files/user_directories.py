@@ -4,8 +4,6 @@ For /home/anna/bin/tool, anna could replace `bin` with a link, and so redirect w
 entry too, but only once the directory exists, which is halfway through `apply`.
 """
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 
 from pvegen.describe.checks.context import CheckContext

@@ -1,7 +1,5 @@
 """[firewall] and [node.firewall]: the host firewall."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.firewall.model import Firewall
 from pvegen.tables.keys import Deletion, Outline, TableKeys

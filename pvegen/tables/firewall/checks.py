@@ -3,8 +3,6 @@
 Proxmox VE skips a rule with an error (verify_rule in PVE::Firewall), and only logs that.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterator
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@
 and `nodes` has that of each [node.firewall], by node name.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Hashable, Iterator, Mapping
 

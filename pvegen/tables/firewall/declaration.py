@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.declaration import Declaration, Planner, Probe
 from pvegen.tables.diff_rules import DiffRules
 from pvegen.tables.firewall import checks, dropped, lines, model, objects, plan, probe, pull, risks, subnets

@@ -7,8 +7,6 @@ The `fate` of each says what happens to it in the cluster:
 - STAYS: it stays in effect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pvegen.describe.derivation.views import View

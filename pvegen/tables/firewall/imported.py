@@ -4,8 +4,6 @@ The names are those of plans, such as "firewall/rule/IN_ACCEPT_-p_icmp" or "fire
 "firewall/members/NAME" stands for all members of an IP set.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

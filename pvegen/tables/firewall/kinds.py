@@ -3,8 +3,6 @@
 "+NAME" refers to an IP set, and a plain name to an alias. A name may follow a scope: "dc/" (datacenter) or "sdn/".
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from typing import Any

@@ -10,8 +10,6 @@ A rule that starts with "|" is disabled. snippets/firewall/model.awk reads the l
 `scope` is "dc/" (datacenter) for Proxmox VE 8 and later, and otherwise "".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pvegen.describe.derivation.views import View

@@ -1,7 +1,5 @@
 """The [firewall] and [node.firewall] tables."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model import kinds, kinds_cluster

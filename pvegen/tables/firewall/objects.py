@@ -4,8 +4,6 @@ A plan is the list of changes that the user confirms. It has names such as "fire
 "firewall/rule/IN_ACCEPT_-p_icmp" for a rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Parses the lines of Proxmox VE's firewall files, cluster.fw and host.fw, that were collected from a node."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Sequence

@@ -6,8 +6,6 @@
 The ports of ACME and of the key `allow` have a second security group, which follows the described rules.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterator
 from typing import Any, NamedTuple

@@ -8,8 +8,6 @@ group also has the ports of the key `allow`. `skipped` collects a text for each 
 `validate(data)` returns its errors and its `view`, from which plan.py computes the entries that scripts add.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Iterator, Sequence

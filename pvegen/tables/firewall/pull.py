@@ -4,8 +4,6 @@ Pull copies changes that were made in the cluster into the description. `PullRul
 methods. A rule has no name, so it is named after its line in cluster.fw: "firewall/rule/IN_ACCEPT_-p_icmp".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from ipaddress import ip_network
 from typing import Any, ClassVar

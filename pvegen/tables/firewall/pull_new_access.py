@@ -4,8 +4,6 @@
 "firewall/alias/office". `Entry.values` has the TOML keys of one table.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

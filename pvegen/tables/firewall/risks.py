@@ -1,7 +1,5 @@
 """The risks of changing `enable` and `management` in [firewall]."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit

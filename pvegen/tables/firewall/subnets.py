@@ -4,8 +4,6 @@ It trusts the first route that contains the address of the node's name, unless t
 (local_network and compile in PVE::Firewall). The script tests the nodes for which the description lacks that subnet.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """[install]: the settings of the Proxmox VE installer. They go into answer files, and into no script."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.install.model import Install
 from pvegen.tables.keys import Deletion, Outline, TableKeys

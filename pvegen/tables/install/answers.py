@@ -1,7 +1,5 @@
 """Generates answer files for the Proxmox VE installer, in the format of the target's major version."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from pvegen.describe.checks.names import is_installer_timezone

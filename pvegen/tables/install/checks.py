@@ -4,8 +4,6 @@ A target's `answers_from` and `pins_nics_from` are the first installer versions 
 fixed NIC names, or "" if none does. `node.main.keep` means that the description leaves the node's address as it is.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext

@@ -1,7 +1,5 @@
 """Computes sha512crypt password hashes (see crypt(5)). Python 3.13 removed its `crypt` module."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from hashlib import sha512

@@ -1,7 +1,5 @@
 """Derives a node's installer settings from `[install]` and the node's own `[node.install]` table."""
 
-from __future__ import annotations
-
 import re
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The value kinds of installer settings. They accept only values that the Proxmox VE installer accepts."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pvegen.describe.model.kinds import MAC, InvalidValue, Kind, make_regex_value_type

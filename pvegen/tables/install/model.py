@@ -1,7 +1,5 @@
 """The [install] and [node.install] tables."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model import kinds

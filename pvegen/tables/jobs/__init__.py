@@ -1,7 +1,5 @@
 """[datacenter] and [[backup]]: datacenter options and backup jobs."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table, declare_table_array
 from pvegen.tables.jobs.model import Backup, Datacenter
 from pvegen.tables.keys import Deletion, Outline, TableKeys

@@ -1,7 +1,5 @@
 """Checks datacenter options and backup jobs, including their storage and retention."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext

@@ -1,7 +1,5 @@
 """The kinds of the notes on the cluster and on backups, which can have several lines."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.model import characters

@@ -1,7 +1,5 @@
 """The [datacenter] and [[backup]] tables."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model import kinds, kinds_cluster

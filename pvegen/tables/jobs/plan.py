@@ -12,8 +12,6 @@ Options are passed to the shell code as `words`, whose operator says how to appl
     compress?=zstd           sets the option only when the job is created
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

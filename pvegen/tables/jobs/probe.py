@@ -6,8 +6,6 @@ An `ImportedTable` has the TOML table, and in `left` the options that are left o
 value is "harmless" if it cannot hold a credential. Any other value is not imported.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Container, Mapping, Sequence

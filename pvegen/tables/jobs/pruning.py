@@ -3,8 +3,6 @@
 The rules are those of a node script (snippets/jobs/pruning.awk), which also knows the backups and the undescribed jobs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import product
 from typing import NamedTuple

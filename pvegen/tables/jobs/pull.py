@@ -5,8 +5,6 @@ methods. A "dialog" is a form of the Proxmox VE web interface. `facts.lines` has
 its jobs.cfg under "job", and its vzdump.cron under "cron".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, ClassVar
 

@@ -5,8 +5,6 @@ An edit's path is ("backup", NUMBER[, KEY]) or ("datacenter", KEY). `KEEP` has t
 `edit.was` and `edit.now` are the old and the new value of the key. For an added job, `edit.now` is the job's ID.
 """
 
-from __future__ import annotations
-
 from pvegen.pve.storage import KEEP, keeps_fewer_backups
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import Edit

@@ -1,7 +1,5 @@
 """[kernel] and [sysctl]: the kernel's version, parameters and modules, and settings of the running kernel."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model.declarations import declare_table

@@ -1,7 +1,5 @@
 """Checks that kernel and sysctl settings leave each node bootable, and agree with its network and firewall."""
 
-from __future__ import annotations
-
 import re
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """Combines the cluster's [kernel] and [sysctl] with those of a node, which win in a conflict."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A selector says which existing kernel parameters a described one replaces: "NAME
 only that one. A file's `follow_up` is what must be rebuilt after it changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

@@ -7,8 +7,6 @@ The probe, a shell script, prints lines ("facts") on each node. Settings come fr
 - The node keeps a "record" of each setting that a pvegen script has applied, so that a later script can undo it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

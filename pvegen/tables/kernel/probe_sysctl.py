@@ -1,7 +1,5 @@
 """Imports the sysctl settings of the nodes."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.probe.context import ImportContext

@@ -1,7 +1,5 @@
 """The risk of `remove_old` for `pvegen diff`. The key changes only update.sh, so no step shows it."""
 
-from __future__ import annotations
-
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit, Side
 from pvegen.tables.kernel.derivation import removes_old_kernels

@@ -1,7 +1,5 @@
 """The options in a node's own Proxmox VE configuration: notes, wake-on-LAN, start delay and ballooning target."""
 
-from __future__ import annotations
-
 from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep
 
 

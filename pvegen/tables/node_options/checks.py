@@ -1,7 +1,5 @@
 """Checks that the target has the described node options."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 from pvegen.tables.node_options.model import OPTIONS
 

@@ -1,7 +1,5 @@
 """The node options: their value types, and their names in Proxmox VE."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from pvegen.describe.model import characters

@@ -1,7 +1,5 @@
 """The values of the step `node-options`."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.pve.text import format_option_value
 from pvegen.pve.versions import get_min_version_to_check_on_node

@@ -1,7 +1,5 @@
 """Imports the node options."""
 
-from __future__ import annotations
-
 from urllib.parse import unquote
 
 from pvegen.probe.context import ImportContext

@@ -1,7 +1,5 @@
 """[packages]: APT repositories, and the packages to install or remove."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep
 from pvegen.tables.packages.model import Packages

@@ -1,7 +1,5 @@
 """Finds the CA certificates that a node script installs after its packages. APT may need them to reach a mirror."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.derivation.views import NodeView, View

@@ -4,8 +4,6 @@ A target's `form` is the format of its APT sources: "list", "sources" (deb822), 
 none. The `at` of a repository is "enterprise", "no-subscription" or a URL.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference

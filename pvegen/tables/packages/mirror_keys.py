@@ -3,8 +3,6 @@
 A kind is "proxmox", "ceph", "system" or "security". A key also counts for that repository on a medium.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.model.source_file import SourceFile
 from pvegen.tables.packages.model import Packages
 from pvegen.targets import Target

@@ -1,7 +1,5 @@
 """The [packages] table, its repositories, and its counterpart in a node."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model import kinds, kinds_cluster

@@ -4,8 +4,6 @@ A target's `form` is the format of its APT sources: "list", "sources" (deb822) o
 is "enterprise", "no-subscription" or a URL.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

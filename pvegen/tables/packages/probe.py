@@ -1,7 +1,5 @@
 """Imports the packages that node scripts have installed or removed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

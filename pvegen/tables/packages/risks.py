@@ -1,7 +1,5 @@
 """The risks of changes to [packages] and [node.packages]."""
 
-from __future__ import annotations
-
 from pvegen.script import Script
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit

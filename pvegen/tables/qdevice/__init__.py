@@ -1,7 +1,5 @@
 """[qdevice]: an external vote for quorum."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.keys import Deletion, Outline, TableKeys
 from pvegen.tables.qdevice.model import Qdevice

@@ -1,7 +1,5 @@
 """Checks the QDevice's address and its effect on quorum."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.addresses import explain_unusable_address, iter_all_addresses
 from pvegen.describe.checks.context import CheckContext
 from pvegen.document.source import Path

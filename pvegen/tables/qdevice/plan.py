@@ -1,7 +1,5 @@
 """Template values for the `qdevice` step."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View, sort_nodes_in_run_order

@@ -1,7 +1,5 @@
 """[[step]]: a site's own steps. They have no fixed position, so `compose/table_steps.py` calls their planner."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.keys import Deletion, Outline, TableKeys
 from pvegen.tables.site_steps.model import SiteStep

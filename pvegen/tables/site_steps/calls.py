@@ -1,7 +1,5 @@
 """Finds the commands that a [[step]] runs outside apply: all but those that it passes to want_state or settle."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import dropwhile

@@ -5,8 +5,6 @@ functions and lower-case variables must start with SHELL_PREFIX, "site_". An `Ou
 functions of a script.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple

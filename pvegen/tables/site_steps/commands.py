@@ -3,8 +3,6 @@
 This catches mistakes in a step that its author means well. It is no sandbox: a variable may hide any argument.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

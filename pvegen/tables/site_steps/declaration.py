@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.declaration import Declaration
 from pvegen.tables.site_steps import checks
 

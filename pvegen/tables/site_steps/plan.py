@@ -1,7 +1,5 @@
 """Template values for the steps that a description adds with [[step]]."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.script import Step

@@ -1,7 +1,5 @@
 """Knows which commands only read. A command is a list of words without quotes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import pairwise

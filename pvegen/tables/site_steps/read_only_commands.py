@@ -1,7 +1,5 @@
 """The commands that are known to only read. A pattern matches a command's arguments, each after one space."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 TEMPORARY = "<temporary>"

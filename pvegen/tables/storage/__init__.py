@@ -1,7 +1,5 @@
 """[[storage]]: cluster-wide storages."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.keys import Deletion, Outline, TableKeys
 from pvegen.tables.storage.model import Storage

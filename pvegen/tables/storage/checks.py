@@ -3,8 +3,6 @@
 In pve/storage.py, a type `needs` its required keys, `takes` optional ones, and `can` hold certain content types.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import chain, product
 from typing import Any

@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 from pvegen.tables.diff_rules import DiffRules
 from pvegen.tables.storage import checks, downloads, plan, probe, pull, risks, runbook

@@ -1,7 +1,5 @@
 """Values that follow from a [[storage]]."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

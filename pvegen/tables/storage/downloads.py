@@ -1,7 +1,5 @@
 """Checks and plans [[storage.download]]."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext

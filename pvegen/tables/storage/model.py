@@ -4,8 +4,6 @@ A new option belongs in pvegen/pve/options.toml, from which its key, checks and 
 if it needs code of its own.
 """
 
-from __future__ import annotations
-
 from pvegen.describe.model import downloads, kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import ListOf

@@ -1,7 +1,5 @@
 """The step `storage`. The first node's script applies it; the other scripts only check it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -3,8 +3,6 @@
 An `ImportedTable` has the TOML table, and in `left` the options that are left out, which become comments.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

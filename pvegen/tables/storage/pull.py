@@ -1,7 +1,5 @@
 """How `pvegen pull` treats storages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pvegen.describe.derivation.views import View

@@ -4,8 +4,6 @@ An edit is one changed key or entry, with a path such as ("storage", 0, "content
 value.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pvegen.describe.model.description import Description

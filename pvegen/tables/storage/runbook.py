@@ -1,7 +1,5 @@
 """The runbooks' data for [[storage]]."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import View
 from pvegen.tables.runbook_parts import Port, RunbookParts
 from pvegen.tables.storage.derivation import get_storage_server

@@ -1,7 +1,5 @@
 """The Proxmox VE subscription of each node. Its key is a secret."""
 
-from __future__ import annotations
-
 from pvegen.tables.keys import Deletion, Outline, TableKeys
 
 

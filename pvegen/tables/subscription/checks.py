@@ -1,7 +1,5 @@
 """Checks that Proxmox sells subscriptions for the target."""
 
-from __future__ import annotations
-
 from pvegen.describe.checks.context import CheckContext
 
 

@@ -1,7 +1,5 @@
 """The step `subscription`, whose key the administrator sets with `secret`."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import Step
 from pvegen.targets import Target

@@ -1,7 +1,5 @@
 """Imports which nodes have an active subscription."""
 
-from __future__ import annotations
-
 from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Notes
 

@@ -1,7 +1,5 @@
 """[[service]]: the state of systemd units."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep
 from pvegen.tables.units.model import Service

@@ -1,7 +1,5 @@
 """Checks [[service]]. The node checks the rest: aliases, and the dependencies between its units."""
 
-from __future__ import annotations
-
 import shlex
 
 from pvegen.describe.checks.context import CheckContext

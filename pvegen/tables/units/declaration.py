@@ -1,7 +1,5 @@
 """The functions of this table that the engines call."""
 
-from __future__ import annotations
-
 from pvegen.tables.declaration import Declaration, Planner
 from pvegen.tables.units import checks, plan, probe
 

@@ -1,7 +1,5 @@
 """The [[service]] table: the state of a systemd unit."""
 
-from __future__ import annotations
-
 from pvegen.describe.model import kinds
 from pvegen.describe.model.characters import find_invalid_characters
 from pvegen.describe.model.declarations import Table, declare_toml_key

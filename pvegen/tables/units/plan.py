@@ -1,7 +1,5 @@
 """Template values for the `units` step, which applies [[service]]."""
 
-from __future__ import annotations
-
 import re
 
 from pvegen.describe.derivation.views import NodeView, View

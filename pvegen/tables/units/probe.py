@@ -1,7 +1,5 @@
 """Imports the services that node scripts have recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

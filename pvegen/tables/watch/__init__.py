@@ -1,7 +1,5 @@
 """[watch]: drift detection."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.keys import Deletion, Outline, TableKeys
 from pvegen.tables.watch.model import Watch

@@ -1,7 +1,5 @@
 """The [watch] table."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from pvegen.describe.model import kinds, kinds_cluster

@@ -1,7 +1,5 @@
 """Template values for the step that schedules drift checks."""
 
-from __future__ import annotations
-
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import Step
 from pvegen.targets import Target

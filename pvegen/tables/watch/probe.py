@@ -1,7 +1,5 @@
 """Imports the drift detection that node scripts have set up."""
 
-from __future__ import annotations
-
 from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Notes
 from pvegen.probe.script_settings import import_script_settings

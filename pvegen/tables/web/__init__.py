@@ -1,7 +1,5 @@
 """[web]: access rules for the web interface."""
 
-from __future__ import annotations
-
 from pvegen.describe.model.declarations import declare_table
 from pvegen.tables.keys import Deletion, Outline, TableKeys
 from pvegen.tables.web.model import Web

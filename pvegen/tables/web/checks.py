@@ -1,7 +1,5 @@
 """Checks of [web]."""
 
-from __future__ import annotations
-
 import ipaddress
 
 from pvegen.describe.checks.context import CheckContext

@@ -1,7 +1,5 @@
 """The [web] table."""
 
-from __future__ import annotations
-
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf

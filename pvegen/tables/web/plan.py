@@ -1,7 +1,5 @@
 """Template values for the step that restricts access to the web interface."""
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """The short output of `pvegen update`: an overview, one line for each stage of each node, and the result."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pvegen.messages import catalogue

@@ -4,8 +4,6 @@
 "preview" lists a node's new packages, and how each guest would be moved away.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from pvegen.commands.workflow.updating import update_message

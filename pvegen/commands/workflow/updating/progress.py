@@ -7,8 +7,6 @@ remote/update.py calls `add_survey` first. For each action, it then calls `begin
 of output. It calls a `report_` method if the update ends early. A transcript selects the lines that the user must see.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The sequence of `pvegen update`, and its last lines: the result, or where the guests are and how to go on."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 from functools import partial

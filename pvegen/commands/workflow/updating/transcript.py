@@ -5,8 +5,6 @@ The script classifies a line with a marker: "pvegen-progress TEXT" has the marke
 "failed" also its last lines.
 """
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from collections.abc import Iterable
