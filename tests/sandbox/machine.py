@@ -1,5 +1,6 @@
 """Runs commands and accesses files on a running node. Subclasses start and stop the node."""
 
+import ctypes
 import dataclasses
 import os
 import select
@@ -133,11 +134,11 @@ def _split_script(text: str) -> list[str]:
 
 def _run(words: list[str], env: dict[str, str], data: bytes | None, timeout: float) -> Result:
     """Runs WORDS until their first process ends. The output goes to memory files, so that nothing blocks on a pipe."""
-    out, err = os.memfd_create("stdout"), os.memfd_create("stderr")
+    out, err = _create_memory_file("stdout"), _create_memory_file("stderr")
     source = subprocess.DEVNULL
     try:
         if data is not None:
-            source = os.memfd_create("stdin")
+            source = _create_memory_file("stdin")
             os.write(source, data)
             os.lseek(source, 0, os.SEEK_SET)
         with subprocess.Popen(words, stdin=source, stdout=out, stderr=err, env=env, start_new_session=True) as process:
@@ -156,11 +157,25 @@ def _wait_for_exit(process: subprocess.Popen[bytes], timeout: float) -> bool:
     """Returns whether PROCESS exits within TIMEOUT seconds. Unlike Popen.wait, which polls every 50 ms, it has no
     delay.
     """
-    watch = os.pidfd_open(process.pid)
+    watch = _call_libc("pidfd_open", process.pid, 0)
     try:
         return bool(select.select([watch], [], [], timeout)[0])
     finally:
         os.close(watch)
+
+
+def _create_memory_file(name: str) -> int:
+    descriptor = _call_libc("memfd_create", name.encode(), 0)
+    os.set_inheritable(descriptor, False)
+    return descriptor
+
+
+def _call_libc(function: str, *arguments: bytes | int) -> int:
+    """Calls a function that `os` lacks in portable builds of Python, which are compiled for an old C library."""
+    result: int = getattr(ctypes.CDLL(None, use_errno=True), function)(*arguments)
+    if result < 0:
+        raise OSError(ctypes.get_errno(), f"{function} has failed")
+    return result
 
 
 def _read_content(fd: int) -> str:
