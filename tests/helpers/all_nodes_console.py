@@ -58,7 +58,7 @@ eval "${response:-exit 99}"
 """
 _TERMINAL = """
 has_terminal() { true; }
-ask_yes() { echo "$1"; echo question >>/srv/events; ! echo "$1" | grep -q -s -F -f /srv/declined; }
+ask_yes() { typed_answer=""; echo "$1"; echo question >>/srv/events; ! echo "$1" | grep -q -s -F -f /srv/declined; }
 page_rows() { printf '%s\\n' "$@"; }
 print_wrapped() { printf '%s\\n' "$@"; }
 print_login() { true; }

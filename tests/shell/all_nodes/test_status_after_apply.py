@@ -57,6 +57,7 @@ def test_both_drivers_end_with_the_same_status(
 
     shell = ShellRunner(tmp_path, render_functions() + STATE)
     shell.mock("uname", "echo pve1")
+    shell.mock("tty", "echo not a tty; exit 1")
     shell.write("/etc/pve/.members", case.members.removeprefix("members "))
     shell.write(f"/root/applied/{first_node}.receipt", applied.decode())
     for node in case.selected:
