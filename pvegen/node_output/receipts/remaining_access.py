@@ -17,6 +17,7 @@ from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.receipts.rebuilt_history import read_committed_manifest
 from pvegen.node_output.receipts.summary import Build, Summary
 from pvegen.pve.removal_patterns import matches_any_pattern
+from pvegen.pve.text import escape_non_ascii
 from pvegen.tables.accounts.derivation import list_node_accounts
 from pvegen.tables.accounts.model import compute_fingerprint, split_key_options, split_login_key
 from pvegen.tables.exclusive.imported import list_access_names
@@ -53,8 +54,10 @@ def find_remaining_access(summary: Summary, build: Build | None, folder: Path) -
         receipt = summary.latest.get(node)
         if receipt is None or not _has_tested_access(receipt):
             is_complete = False
-        if node in summary.past_builds:
-            nodes_by_commit.setdefault(summary.past_builds[node].commit, []).append(node)
+        past_build = summary.past_builds.get(node)
+        # What only a newer build gives was added, not revoked.
+        if past_build and past_build.age != "newer":
+            nodes_by_commit.setdefault(past_build.commit, []).append(node)
         elif receipt and receipt.script != build.digests.get(node):
             is_complete = False
 
@@ -107,6 +110,7 @@ def _list_cluster_logins(view: View) -> set[_Login]:
     description = view.description
     disabled = {f"user/{user.name}" for user in description.user if user.enable is False or _has_expired(user.expire)}
     disabled |= {f"token/{token.user}!{token.name}" for token in description.token if _has_expired(token.expire)}
+    disabled = set(map(escape_non_ascii, disabled))
     privileges = [f"role/{role.name}/{privilege}" for role in description.role for privilege in role.privileges]
     logins = {_Login(name, name, name.rpartition("/")[0]) for name in privileges}
     for name in list_access_names(view):
@@ -157,7 +161,7 @@ def _list_node_logins(view: View, node: str) -> set[_Login]:
     logins = set()
     for account in list_node_accounts(view.description, node):
         owner = f"account/{account.name}"
-        parts = [f"group/{group}" for group in account.groups or ()] + ["sudo"] * bool(account.sudo)
+        parts = [f"group/{group}" for group in account.groups] + ["sudo"] * bool(account.sudo)
         logins |= {_Login(owner, owner), *(_Login(f"{owner}/{part}", f"{owner}/{part}", owner) for part in parts)}
     for rules in list_diff_rules():
         for key in rules.list_key_uses(view.description, node):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import shutil
+import subprocess
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -170,6 +171,32 @@ def test_an_expiry_or_a_keys_new_options_count_as_a_removal(copy: Fleet) -> None
     people.write_text((EXAMPLE / "common" / "people.toml").read_text())
     offboard_boris(copy.folder)
     assert not copy.read_rows("site1.report", "site2.report")["site2"]["is_access_known"]
+
+
+def test_a_disabled_user_with_an_accent_in_the_name_counts_as_a_removal(copy: Fleet) -> None:
+    description = copy.folder / "site1.toml"
+    text = description.read_text() + '[[user]]\nname = "jürgen@pve"\n'
+    description.write_text(text)
+    assert copy.run("build", "--no-lint", "site1.toml").returncode == 0
+    commit_all(copy.folder)
+    write_report(copy.folder, "site1")
+    description.write_text(f"{text}enable = false\n")
+    assert copy.run("build", "--no-lint", "site1.toml").returncode == 0
+    commit_all(copy.folder)
+
+    assert copy.read_rows("site1.report", "site2.report")["site1"]["access"] == ["user/j%C3%BCrgen@pve"]
+
+
+def test_an_outdated_clone_does_not_call_added_access_a_removal(copy: Fleet) -> None:
+    with open(copy.folder / "site1.toml", "a") as description:
+        description.write('[[user]]\nname = "dora@pve"\n')
+    assert copy.run("build", "--no-lint", "site1.toml").returncode == 0
+    commit_all(copy.folder)
+    write_report(copy.folder, "site1")
+    subprocess.run(["git", "checkout", "--quiet", copy.new_commit], cwd=copy.folder, check=True)
+
+    row = copy.read_rows("site1.report", "site2.report")["site1"]
+    assert (row["builds"][0]["age"], row["access"], row["is_access_known"]) == ("newer", [], False)
 
 
 def test_a_key_that_loses_its_options_is_no_removal(copy: Fleet) -> None:
