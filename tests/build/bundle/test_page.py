@@ -50,6 +50,13 @@ def test_a_sealed_file_beside_the_archive_adds_the_blank_for_its_key(tmp_path: P
     assert (BLANK in text, "mypve.sealed" in text) == (is_sealed, is_sealed)
 
 
+@pytest.mark.parametrize("is_sealed", [True, False])
+def test_sealed_secrets_are_not_typed_at_each_node(tmp_path: Path, is_sealed: bool) -> None:
+    description = describe_cluster(1, 2).replace('target = "pve-9"', 'target = "alt-p11"')
+    text = read_page_text(render_site_page(description, tmp_path, is_sealed=is_sealed))
+    assert ("If a node asks for a secret, press Enter" in text) == is_sealed
+
+
 @pytest.mark.parametrize(
     ("change", "joining"),
     [
