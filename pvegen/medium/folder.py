@@ -95,6 +95,8 @@ def _delete_files(paths: Collection[Path]) -> None:
 
 def _list_sibling_media(medium: Path) -> list[Path]:
     """Returns the media beside this one, such as those of the other sites on one stick."""
+    if os.path.ismount(medium):  # its neighbours are on other disks, or on servers that may not answer
+        return []
     return sorted({marker.parents[1] for marker in medium.parent.glob(f"*/*/{MARKER}")} - {medium})
 
 

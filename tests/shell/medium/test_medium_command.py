@@ -31,6 +31,7 @@ from helpers.messages import has_command_message
 from helpers.update_support import LOCK
 
 from pvegen.main import run
+from pvegen.medium.folder import _list_sibling_media
 from pvegen.messages.errors import run_with_error_handling
 from pvegen.openpgp import armor_public_keys
 
@@ -405,3 +406,11 @@ def test_only_the_packages_that_no_sibling_folder_has_intact_are_downloaded(site
     assert site.make() == UPDATES
     assert site.server.list_package_requests() == ["extra_1_amd64.deb"]
     assert site.node.describe_update() == "small 4 updates are available, no reboot needed"
+
+
+def test_the_neighbours_of_a_mount_point_are_no_sibling_folders(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert site.make() == UPDATES
+    stick = site.folder / "usb"
+    assert _list_sibling_media(stick) == [site.medium]
+    monkeypatch.setattr("os.path.ismount", lambda path: path == stick)
+    assert _list_sibling_media(stick) == []
