@@ -57,7 +57,6 @@ def _list_declined_undos(view: View) -> list[str]:
 
 def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
     released = target.pve["released"]
-    chrony_unit = _get_chrony_unit(target)
     values = {
         "timezone": view.description.cluster.timezone,
         "timezone_file": target.time["timezone_file"],
@@ -67,9 +66,6 @@ def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
         "servers": time_servers.list_configured_servers(view),
         "other_servers": {None: "", True: "disable", False: "enable"}[view.description.time.disable_other_servers],
         "chrony_files": _format_chrony_files(view, node),
-        # The built-in snippet does not read these two values, but a site's copy of it may.
-        "chrony_unit": chrony_unit,
-        "chrony_config": target.time["config"].get(chrony_unit, ""),
         "serving_text": _format_serving_lines(view, node),
         "released": (released - EPOCH).days * 86400,  # a clock before the release date must be wrong
         "released_day": released.isoformat(),
