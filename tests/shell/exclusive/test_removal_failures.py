@@ -30,7 +30,7 @@ FILES = {
 IN_USE: Files = {GUEST: "scsi0: old:100/disk.raw\n"}
 REMOVE = ["pvesm remove old"]
 READERS = (
-    "awk *storage.cfg*",
+    "awk *print SectionType, SectionId, Key, Value*",
     "grep *100.conf",
     "awk *vmstatestorage*",
     "awk *print_use*",

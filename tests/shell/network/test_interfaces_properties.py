@@ -44,7 +44,8 @@ def run_ifquery(texts: list[str], folder: Path) -> list[Parsed]:
         (folder / f"{number}.part").write_text(f"allow-all lo {' '.join(names)}\n{prefixed}", errors="surrogateescape")
     (folder / "interfaces").write_text(f"source {folder}/*.part\n")
     command = ["ifquery", "--interfaces", str(folder / "interfaces"), "--allow", "all", "--format", "json"]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    # ifupdown2 needs Debian's Python, and takes the first one on the path.
+    done = subprocess.run(command, env={"PATH": "/usr/sbin:/usr/bin"}, capture_output=True, text=True, check=False)
     assert done.stdout, done.stderr
     parsed = [Parsed(Counter(), set(), set()) for _ in texts]
     for stanza in json.loads(done.stdout):
