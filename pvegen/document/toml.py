@@ -19,6 +19,8 @@ _STRING_OR_COMMENT = "|".join(
         r"#.*",
     )
 )
+# What matters for the version of TOML: strings, comments, a trailing comma, brackets, newlines and a short time.
+_TOKEN = re.compile(rf"{_STRING_OR_COMMENT}|,[ \t]*\}}|[\[\]{{}}\n]|(?<![\d:+-])\d\d:\d\d(?!:)")
 
 _TYPES: tuple[tuple[type, str], ...] = (
     (bool, "boolean"),
@@ -55,10 +57,34 @@ def format_toml_value(value: str | int | bool) -> str:
 
 
 def parse_toml(text: str) -> dict[str, Any]:
-    """Parse TOML. Raises ValueError, or RecursionError if lists, tables or keys are nested too deeply."""
+    """Parse TOML 1.0. Raises ValueError, or RecursionError if lists, tables or keys are nested too deeply."""
     if text.count(".") > _MAX_DOTS and _has_overlong_key(text):
         raise RecursionError
-    return tomllib.loads(text)
+    data = tomllib.loads(text)
+    _reject_toml_1_1(text)
+    return data
+
+
+def _reject_toml_1_1(text: str) -> None:
+    """Raise an error, in tomllib's words, for the syntax that TOML 1.1 has added. The text must be valid TOML 1.1.
+
+    tomllib accepts that syntax, but the parser that locates errors and edits descriptions does not.
+    """
+    open_brackets = []
+    for match in _TOKEN.finditer(text):
+        token = match[0]
+        if token in ("[", "{"):
+            open_brackets.append(token)
+        elif token in ("]", "}"):
+            open_brackets.pop()
+        elif token.startswith(",") or (token == "\n" and open_brackets[-1:] == ["{"]):
+            raise tomllib.TOMLDecodeError("Invalid initial character for a key part", text, match.end() - 1)
+        elif token[0].isdigit():
+            raise tomllib.TOMLDecodeError("Invalid value", text, match.start())
+        elif token.startswith('"') and "\\" in token:
+            for escape in re.finditer(r"\\.", token):
+                if escape[0] in (r"\e", r"\x"):
+                    raise tomllib.TOMLDecodeError("Unescaped '\\' in a string", text, match.start() + escape.end())
 
 
 def _has_overlong_key(text: str) -> bool:
