@@ -151,12 +151,8 @@ def test_osd_creation_is_finished_or_repaired_after_a_power_cut(nodes: CephLab, 
     assert len(nodes.ceph("osd", "ls").split()) == len(NODES)
 
 
-def test_a_reinstalled_node_with_its_old_osd_is_refused_before_any_change(nodes: CephLab) -> None:
+def test_a_reinstalled_node_plans_to_keep_its_osd(nodes: CephLab) -> None:
     """This scenario comes last: it does not restore the cluster."""
     nodes.reinstall("pve3", nodes.text)
-    for call in ("check", "apply"):
-        done = nodes.call("pve3", call).expect(78)
-        assert len(done.failures) == 1 and done.failures[0].startswith(f"ceph: {DISK} holds an old OSD"), str(done)
+    assert f" on {DISK} # TODO keep its data, and start it" in nodes.call("pve3", "check").expect(2).stdout
     assert not nodes["pve3"].exists("/var/lib/pvegen")
-    run_advice(nodes, "pve3", done.stdout, "erase it: ")
-    nodes.call("pve3", "check").expect(2)

@@ -86,14 +86,15 @@ def test_one_visit_to_each_node_forms_a_cluster_and_one_command_changes_its_user
     assert ("Allow that login" in creation) == (target == "alt-p8")
     visit(nodes[commands[-1][1]], "sh all_nodes.sh apply")
     assert not nodes["pve1"].exists("/run/pvegen/sshd_config")
-    assert_receipts_show_complete_cluster(nodes)
+    assert_receipts_show_complete_cluster(nodes, "/root/*.receipt")
 
-    for users in (ANNA, ""):
-        nodes.rebuild(use_format_3(text) + users)
+    # Without the pool, the last script would be the first one again, which the node refuses as outdated.
+    for tables in (ANNA, '\n[[pool]]\nname = "web"\n'):
+        nodes.rebuild(use_format_3(text) + tables)
         nodes.carry("pve1")
         visit(nodes["pve1"], "sh pve1.sh apply --ask")
         for path in ("/etc/pve/user.cfg", "/etc/pve/priv/shadow.cfg"):
-            assert ("anna" in nodes["pve1"].read(path)) == bool(users)
+            assert ("anna" in nodes["pve1"].read(path)) == (tables == ANNA)
 
 
 @pytest.mark.real

@@ -1,4 +1,4 @@
-"""An administrator who is deleted from the description is named until the printed advice has been followed."""
+"""An administrator who is deleted from the description is named until a plan or a person has removed the user."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def describe_administrator(name: str) -> str:
     return user + format_table("[[acl]]", path="/", users=[name], roles=["Administrator"])
 
 
-def test_a_deleted_administrator_is_named_until_the_advice_is_followed(lab: MakeLab, tmp_path: Path) -> None:
+def test_a_deleted_administrator_is_named_until_it_is_removed(lab: MakeLab, tmp_path: Path) -> None:
     nodes = lab(description(PVE, 3), states.formed_by_pvecm)
     nodes.until_whole(limit=300)
     administrator = Administrator(nodes, tmp_path)
@@ -39,24 +39,20 @@ def test_a_deleted_administrator_is_named_until_the_advice_is_followed(lab: Make
         return re.findall(r"user/(\w+@pve)", output.splitlines()[-1])
 
     administrators = describe_administrator("bob@pve") + describe_administrator("eve@pve")
-    run(0, description(PVE, 3) + administrators + format_table("[[pool]]", name="web"), "apply", "--yes")
+    run(0, description(PVE, 3) + administrators, "apply", "--yes")
 
-    # The pool is counted once. The users are named by each apply, also after another node has become the first.
-    for number, text in enumerate((description(PVE, 3), description(PVE, 3), SWAPPED)):
+    # The users are named by each apply, also after another node has become the first.
+    for text in (description(PVE, 3), description(PVE, 3), SWAPPED):
         output = run(4, text, "apply", "--yes")
         assert list_named_users(output) == ["bob@pve", "eve@pve"]
         assert not has_command_message(output, "receipts", "complete")
-        assert ("still in effect: 1 " in output.splitlines()[-1]) == (number == 0)
     verified = nodes["pve2"].run("sh /var/lib/pvegen/mypve/newest.sh verify", timeout=900)
-    assert verified.status == 0 and "user/bob@pve" in verified.stdout
+    assert verified.status == 1 and "user/bob@pve" in verified.stdout
 
-    [command] = re.findall(r"run on a node: (.*bob@pve.*)", output)
-    nodes["pve3"].run(command).check()
-    output = run(4, SWAPPED, "verify")
-    assert list_named_users(output) == ["eve@pve"]
+    nodes["pve3"].run("pveum userdel bob@pve").check()
+    assert list_named_users(run(4, SWAPPED, "apply", "--yes")) == ["eve@pve"]
 
-    [line] = re.findall(r"^ +(tables = .*)", output, re.MULTILINE)
-    output = run(0, f"{SWAPPED}\n[exclusive]\n{line}\n", "apply", "--yes", "--allow-removals")
+    output = run(0, SWAPPED, "apply", "--yes", "--allow-removals")
     assert output.splitlines()[-1].startswith("Cluster complete") and "@pve" not in nodes["pve1"].read(
         "/etc/pve/user.cfg"
     )

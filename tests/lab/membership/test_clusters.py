@@ -57,12 +57,9 @@ def assert_root_can_log_in(node: Node, name: str, address: str) -> None:
         assert done.stdout == f"{name} ticket\n", str(done)
 
 
-def assert_receipts_show_complete_cluster(lab: Lab) -> None:
+def assert_receipts_show_complete_cluster(lab: Lab, path: str = "/var/log/pvegen/*.verify.receipt") -> None:
     """Asserts that the verify receipts of all nodes show a complete cluster and include clock comparisons."""
-    found = [
-        parse_receipt(name, node.run("cat /var/log/pvegen/*.verify.receipt").stdout.encode())
-        for name, node in lab.node.items()
-    ]
+    found = [parse_receipt(name, node.run(f"cat {path}").check().stdout.encode()) for name, node in lab.node.items()]
     built = Build(found[0].cluster, list(lab.node), {one.node: one.script for one in found}, {})
     summary = summarize_receipts(found, built)
     assert summary.complete, text_report.format_summary_text(summary, built)

@@ -40,7 +40,7 @@ def test_two_installed_nodes_become_a_cluster(lab: MakeLab, tmp_path: Path) -> N
     verified = workstation.pvegen("run", "verify")
     assert "Cluster complete" in verified.stdout, verified.stdout + verified.stderr
     for name, node in nodes.node.items():
-        assert "ifreload" not in node.read(f"/root/{name}.sh")
+        assert "step_bridge" not in node.read(f"/root/{name}.sh")
         assert nodes.apply(name).expect(0).changes == 0
         nodes.call(name, "rollback").expect(0)
         assert node.run(READ_NETWORK).check().stdout == before[name]
