@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ea74b1b1d40c076379ec24a305c1b9fcbd51b16dd0054b010208ab50103d7fab'
+digest='19b1749a5f50a01bcf3f747b6c52a53b0b82bc6a00eb733310a25c001bc87c51'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -7870,7 +7870,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet e27f3f963b2fe31d150188512bb819dbfe4c0f8228493417d62724975ba801e4
+# RUNTIME 0.16.0 etcnet 0d8193d17b485023c25716787fcea7164e5f825c2ba01f26cc95be21abe35d28
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12676,11 +12676,16 @@ find_recorded_steps() {
         recorded_steps="$recorded_steps $undo_name"
         if ! is_word "$undo_name" "$step_names"; then absent_steps="$absent_steps $undo_name"; fi
     done
-    # A revoked root key can return at any time.
-    if ! is_word root-keys "$step_names$absent_steps" && [ -n "$(list_former_root_keys 2>/dev/null)" ]; then
+    if ! is_word root-keys "$step_names$absent_steps" && may_have_former_root_keys; then
         absent_steps="$absent_steps root-keys"
     fi
     step_names=$step_names$absent_steps
+}
+
+# may_have_former_root_keys: returns whether a root key was revoked, which can return at any time. Every command asks
+# this first, so it must not hang with /etc/pve. Descriptor 7 may be the lock of drift detection.
+may_have_former_root_keys() {
+    ! pve_answers 2 7>&- 2>/dev/null || [ -n "$(list_former_root_keys 2>/dev/null)" ]
 }
 
 # list_files_with_lines: prints the paths whose lines the store has. Its entries are not asked, because a script of

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='71e388b008010b8b0146cb1c703b2ea6d226f984933d2bf42891e8ad9b647f21'
+digest='144c5cc5f33f3885ac6048bf8d727447e3f570cf30bb5ec45bad09081062f553'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -5916,7 +5916,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet e27f3f963b2fe31d150188512bb819dbfe4c0f8228493417d62724975ba801e4
+# RUNTIME 0.16.0 etcnet 0d8193d17b485023c25716787fcea7164e5f825c2ba01f26cc95be21abe35d28
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -10722,11 +10722,16 @@ find_recorded_steps() {
         recorded_steps="$recorded_steps $undo_name"
         if ! is_word "$undo_name" "$step_names"; then absent_steps="$absent_steps $undo_name"; fi
     done
-    # A revoked root key can return at any time.
-    if ! is_word root-keys "$step_names$absent_steps" && [ -n "$(list_former_root_keys 2>/dev/null)" ]; then
+    if ! is_word root-keys "$step_names$absent_steps" && may_have_former_root_keys; then
         absent_steps="$absent_steps root-keys"
     fi
     step_names=$step_names$absent_steps
+}
+
+# may_have_former_root_keys: returns whether a root key was revoked, which can return at any time. Every command asks
+# this first, so it must not hang with /etc/pve. Descriptor 7 may be the lock of drift detection.
+may_have_former_root_keys() {
+    ! pve_answers 2 7>&- 2>/dev/null || [ -n "$(list_former_root_keys 2>/dev/null)" ]
 }
 
 # list_files_with_lines: prints the paths whose lines the store has. Its entries are not asked, because a script of

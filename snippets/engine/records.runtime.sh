@@ -19,11 +19,16 @@ find_recorded_steps() {
         recorded_steps="$recorded_steps $undo_name"
         if ! is_word "$undo_name" "$step_names"; then absent_steps="$absent_steps $undo_name"; fi
     done
-    # A revoked root key can return at any time.
-    if ! is_word root-keys "$step_names$absent_steps" && [ -n "$(list_former_root_keys 2>/dev/null)" ]; then
+    if ! is_word root-keys "$step_names$absent_steps" && may_have_former_root_keys; then
         absent_steps="$absent_steps root-keys"
     fi
     step_names=$step_names$absent_steps
+}
+
+# may_have_former_root_keys: returns whether a root key was revoked, which can return at any time. Every command asks
+# this first, so it must not hang with /etc/pve. Descriptor 7 may be the lock of drift detection.
+may_have_former_root_keys() {
+    ! pve_answers 2 7>&- 2>/dev/null || [ -n "$(list_former_root_keys 2>/dev/null)" ]
 }
 
 # list_files_with_lines: prints the paths whose lines the store has. Its entries are not asked, because a script of

@@ -12,7 +12,7 @@ from scripts.disks_support import format_pool_table, install_mock_disks
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 # Commands that a check may run in format 3, on etcnet and on ifupdown2.
-COMMANDS = {"alt-p8": 70, "pve-9": 47}
+COMMANDS = {"alt-p8": 70, "pve-9": 48}
 # On a real node, each of these needs up to a second to load its Perl modules.
 SLOW_PROGRAMS = {"pveversion", "pvesh", "pvecm", "pvesm", "pveum"}
 

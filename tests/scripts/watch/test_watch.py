@@ -126,7 +126,6 @@ def test_a_stopped_postfix_is_reported_until_it_runs_again(alone: Sandbox) -> No
     assert check_and_fetch_subjects(alone) == ["pve1 (alone): as described again"]
 
 
-@pytest.mark.weekly
 def test_a_hung_check_is_reported_and_accepted_findings_stay_accepted(alone: Sandbox) -> None:
     """An aborted check gives no information about the steps that it did not reach."""
     # SIGALRM makes timeout act as if its time were up (cleanup in timeout.c of coreutils).
