@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='19b1749a5f50a01bcf3f747b6c52a53b0b82bc6a00eb733310a25c001bc87c51'
+digest='c1d643a326f6c09a05736c2019816f4bb067c7cf22630e637eb3946327472cf6'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -5722,7 +5722,7 @@ record_references() {
 # ---------------------------------------------------------------------------
 # Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
 # $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
-# CHAPTER root-login 2ea5a5935c47218f46473ee7e9b88764498a4997bbac9190936bb55ec32c4bcd
+# CHAPTER root-login 06247ca0e05381eb806823ae1d940a090211579fa09f8da374f1074d2c2edd8c
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -5741,11 +5741,11 @@ expect_root_login() {
         'PermitRootLogin is as described' 5 'See: sshd -T | grep -i permitrootlogin' has_root_login
 }
 
-# has_root_login: returns whether PermitRootLogin is as described.
+# has_root_login: returns whether PermitRootLogin is as described. An empty $root_policy accepts the node's own value.
 has_root_login() {
     ask_once read_root_login
     actual=$present_root_policy
-    [ "$actual" = "$root_policy" ]
+    [ "$actual" = "${root_policy:-$actual}" ]
 }
 
 # keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise reports
@@ -5768,17 +5768,21 @@ want_root_login() {
         root_policy=$1
         if [ "$1" = keep ]; then
             block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
-            root_policy=$(sed -n "${block_range}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
+            # Up to 0.15.0, the keyword was indented instead of quoted.
+            root_policy=$(sed -n -E "${block_range}"'s/^[" ]PermitRootLogin"? //p' "$sshd_config" 2>/dev/null)
             if [ -z "$root_policy" ] && ask_once read_root_login; then root_policy=$present_root_policy; fi
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
     if [ "$1" = keep ] && [ "${root_policy:-yes}" = yes ]; then
         want_no_block "$sshd_config" 'root login'
+        # The node's own lines decide. They may differ from a block that pvecm has overwritten.
+        if [ "$phase" = want ]; then root_policy=''; fi
     else
-        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
+        # sshd uses the first value, and removes the quotes from a keyword (strdelim in misc.c).
+        # pvecm replaces the first line with the plain keyword (setup_sshd_config in PVE::Cluster::Setup).
         want_block "$sshd_config" 'root login' first has_root_login <<END
- PermitRootLogin $root_policy
+"PermitRootLogin" $root_policy
 END
     fi
 }
@@ -7870,7 +7874,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet 0d8193d17b485023c25716787fcea7164e5f825c2ba01f26cc95be21abe35d28
+# RUNTIME 0.16.0 etcnet e71e1dfbd53a68eea60b531c414e01b3ea34ce3bff77ffa1b72093016f6c23a5
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11118,16 +11122,25 @@ find_last_written() {
 }
 
 # print_foreign_text PATH LAST: prints the file without our blocks. In the sshd configuration it also reverts pvecm's
-# edit to the state in LAST: pvecm sets the first PermitRootLogin line to "yes" or adds one, unless there already is
-# such a line (PVE/Cluster/Setup.pm: setup_sshd_config).
+# edit to the state in LAST: pvecm replaces one line by "PermitRootLogin yes", or adds that line. Its versions differ
+# in the lines that they recognize (PVE/Cluster/Setup.pm: setup_sshd_config).
 print_foreign_text() {
     undo_pvecm=''
-    if [ "$1" = "$sshd_config" ] && ! grep -q -x 'PermitRootLogin yes' "$2"; then
-        root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$2")
-        # This sed command changes the line back ("c LINE"), or deletes an added one ("d").
-        undo_pvecm="/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}"
+    if [ "$1" = "$sshd_config" ] && has_pvecm_line_been_added "$1" "$2"; then
+        root_line=$(grep -v -x -F -f "$1" "$2" | grep -m 1 -i -e '^[#[:blank:]]*PermitRootLogin')
+        pvecm_line_number=$(sed -n '/^PermitRootLogin yes$/{=;q;}' "$1")
+        # This sed command deletes an added line, or changes a replaced one back.
+        undo_pvecm="${pvecm_line_number}d"
+        [ -z "$root_line" ] || undo_pvecm="${pvecm_line_number}c\\$line_break$root_line"
     fi
     print_without_blocks "$1" "$undo_pvecm"
+}
+
+# has_pvecm_line_been_added PATH LAST: returns whether the file has gained a line "PermitRootLogin yes". pvecm writes
+# none if LAST has one before its first Match block.
+has_pvecm_line_been_added() {
+    if sed '/^[[:blank:]]*[Mm]atch[[:blank:]=]/q' "$2" | grep -q -x 'PermitRootLogin yes'; then return 1; fi
+    [ "$(grep -c -x 'PermitRootLogin yes' "$1")" -gt "$(grep -c -x 'PermitRootLogin yes' "$2")" ]
 }
 
 # merge_texts THEIRS LAST FIRST: prints FIRST with the changes from LAST to THEIRS applied. If both sides have added
@@ -25220,8 +25233,9 @@ function hide_in_setting(path, text,    keyword, size, keywords) {
     }
     if (is_harmless_command(text) || text ~ /^\/(usr|etc|s?bin|opt|root|srv)\//) return hide_in_commands(text)
     if (path ~ /^\/etc\/.*iptables/ && text ~ /^-[A-Za-z] /) return hide_in_values(text)    # a firewall rule
-    size = match(text, /^[A-Za-z][A-Za-z0-9_.-]*/) ? RLENGTH : 0
+    size = match(text, /^([A-Za-z][A-Za-z0-9_.-]*|"[A-Za-z]+")/) ? RLENGTH : 0
     keyword = tolower(substr(text, 1, size))
+    gsub(/"/, "", keyword)
     gsub(/_/, "-", keyword)
     if (text ~ /^([0-9]+[.][0-9]+[.][0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)([ \t\/]|$)/) keyword = "0"
     keywords = get_harmless_keywords(path)

@@ -17,5 +17,5 @@ in_batch() {
 # is_batch_supported: returns whether a contract test has compared the helper with the programs of this version.
 is_batch_supported() {
     read_pve_version
-    case $pve_version in 9.2.*) ;; *) return 1 ;; esac
+    case $pve_version in 9.2.* | 9.3.*) ;; *) return 1 ;; esac
 }

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
 # $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
-# CHAPTER root-login 2ea5a5935c47218f46473ee7e9b88764498a4997bbac9190936bb55ec32c4bcd
+# CHAPTER root-login 06247ca0e05381eb806823ae1d940a090211579fa09f8da374f1074d2c2edd8c
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -20,11 +20,11 @@ expect_root_login() {
         'PermitRootLogin is as described' 5 'See: sshd -T | grep -i permitrootlogin' has_root_login
 }
 
-# has_root_login: returns whether PermitRootLogin is as described.
+# has_root_login: returns whether PermitRootLogin is as described. An empty $root_policy accepts the node's own value.
 has_root_login() {
     ask_once read_root_login
     actual=$present_root_policy
-    [ "$actual" = "$root_policy" ]
+    [ "$actual" = "${root_policy:-$actual}" ]
 }
 
 # keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise reports
@@ -47,17 +47,21 @@ want_root_login() {
         root_policy=$1
         if [ "$1" = keep ]; then
             block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
-            root_policy=$(sed -n "${block_range}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
+            # Up to 0.15.0, the keyword was indented instead of quoted.
+            root_policy=$(sed -n -E "${block_range}"'s/^[" ]PermitRootLogin"? //p' "$sshd_config" 2>/dev/null)
             if [ -z "$root_policy" ] && ask_once read_root_login; then root_policy=$present_root_policy; fi
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
     if [ "$1" = keep ] && [ "${root_policy:-yes}" = yes ]; then
         want_no_block "$sshd_config" 'root login'
+        # The node's own lines decide. They may differ from a block that pvecm has overwritten.
+        if [ "$phase" = want ]; then root_policy=''; fi
     else
-        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
+        # sshd uses the first value, and removes the quotes from a keyword (strdelim in misc.c).
+        # pvecm replaces the first line with the plain keyword (setup_sshd_config in PVE::Cluster::Setup).
         want_block "$sshd_config" 'root login' first has_root_login <<END
- PermitRootLogin $root_policy
+"PermitRootLogin" $root_policy
 END
     fi
 }

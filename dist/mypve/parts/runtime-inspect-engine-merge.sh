@@ -10,16 +10,25 @@ find_last_written() {
 }
 
 # print_foreign_text PATH LAST: prints the file without our blocks. In the sshd configuration it also reverts pvecm's
-# edit to the state in LAST: pvecm sets the first PermitRootLogin line to "yes" or adds one, unless there already is
-# such a line (PVE/Cluster/Setup.pm: setup_sshd_config).
+# edit to the state in LAST: pvecm replaces one line by "PermitRootLogin yes", or adds that line. Its versions differ
+# in the lines that they recognize (PVE/Cluster/Setup.pm: setup_sshd_config).
 print_foreign_text() {
     undo_pvecm=''
-    if [ "$1" = "$sshd_config" ] && ! grep -q -x 'PermitRootLogin yes' "$2"; then
-        root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$2")
-        # This sed command changes the line back ("c LINE"), or deletes an added one ("d").
-        undo_pvecm="/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}"
+    if [ "$1" = "$sshd_config" ] && has_pvecm_line_been_added "$1" "$2"; then
+        root_line=$(grep -v -x -F -f "$1" "$2" | grep -m 1 -i -e '^[#[:blank:]]*PermitRootLogin')
+        pvecm_line_number=$(sed -n '/^PermitRootLogin yes$/{=;q;}' "$1")
+        # This sed command deletes an added line, or changes a replaced one back.
+        undo_pvecm="${pvecm_line_number}d"
+        [ -z "$root_line" ] || undo_pvecm="${pvecm_line_number}c\\$line_break$root_line"
     fi
     print_without_blocks "$1" "$undo_pvecm"
+}
+
+# has_pvecm_line_been_added PATH LAST: returns whether the file has gained a line "PermitRootLogin yes". pvecm writes
+# none if LAST has one before its first Match block.
+has_pvecm_line_been_added() {
+    if sed '/^[[:blank:]]*[Mm]atch[[:blank:]=]/q' "$2" | grep -q -x 'PermitRootLogin yes'; then return 1; fi
+    [ "$(grep -c -x 'PermitRootLogin yes' "$1")" -gt "$(grep -c -x 'PermitRootLogin yes' "$2")" ]
 }
 
 # merge_texts THEIRS LAST FIRST: prints FIRST with the changes from LAST to THEIRS applied. If both sides have added

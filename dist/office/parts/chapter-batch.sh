@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Many calls of pveum, pvesm and pvesh in one step. These programs spend most of their time loading Perl modules, so a
 # helper process loads them once, and forks for each command.
-# CHAPTER batch 9dce37ae73f8f9c938348b1d9083fb68f693e517cc83267ea46dc3ccb00445e0
+# CHAPTER batch c3b505aba885a5846e3ca3c077df76b4d317247a231046fe1d8a16bd7de29b64
 
 # in_batch STEP-FUNCTION: runs the step, and lets helper processes run its Proxmox VE commands. They end with the step.
 in_batch() {
@@ -17,7 +17,7 @@ in_batch() {
 # is_batch_supported: returns whether a contract test has compared the helper with the programs of this version.
 is_batch_supported() {
     read_pve_version
-    case $pve_version in 9.2.*) ;; *) return 1 ;; esac
+    case $pve_version in 9.2.* | 9.3.*) ;; *) return 1 ;; esac
 }
 
 # --- A batch: a helper process loads the Perl modules of pveum, pvesm or pvesh once, and forks for each command

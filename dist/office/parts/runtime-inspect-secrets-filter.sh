@@ -236,8 +236,9 @@ function hide_in_setting(path, text,    keyword, size, keywords) {
     }
     if (is_harmless_command(text) || text ~ /^\/(usr|etc|s?bin|opt|root|srv)\//) return hide_in_commands(text)
     if (path ~ /^\/etc\/.*iptables/ && text ~ /^-[A-Za-z] /) return hide_in_values(text)    # a firewall rule
-    size = match(text, /^[A-Za-z][A-Za-z0-9_.-]*/) ? RLENGTH : 0
+    size = match(text, /^([A-Za-z][A-Za-z0-9_.-]*|"[A-Za-z]+")/) ? RLENGTH : 0
     keyword = tolower(substr(text, 1, size))
+    gsub(/"/, "", keyword)
     gsub(/_/, "-", keyword)
     if (text ~ /^([0-9]+[.][0-9]+[.][0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)([ \t\/]|$)/) keyword = "0"
     keywords = get_harmless_keywords(path)

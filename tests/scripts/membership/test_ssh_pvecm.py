@@ -18,11 +18,10 @@ def get_sshd_config_path(box: Sandbox) -> str:
 
 
 def count_pvecm_lines(box: Sandbox) -> int:
-    """Returns the number of PermitRootLogin lines in pvecm's format. The lines that pvegen writes are indented."""
+    """Returns the number of PermitRootLogin lines in pvecm's format. In pvegen's own line, the keyword is quoted."""
     return len(re.findall(r"^PermitRootLogin yes$", box.read(get_sshd_config_path(box)), re.MULTILINE))
 
 
-@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["pve-9"])
 def test_the_permit_root_login_line_from_pvecm_never_takes_effect(target: str) -> None:
     require_system(target)
@@ -43,6 +42,20 @@ def test_the_permit_root_login_line_from_pvecm_never_takes_effect(target: str) -
             assert read_root_login_settings(box)[0] == "prohibit-password"
             nodes.verify(name).expect(0)
             assert nodes.apply(name).expect(0).changes == 0
+
+
+def test_apply_restores_the_root_login_after_pvecm_has_overwritten_an_old_block() -> None:
+    """Up to 0.15.0, the keyword was only indented. pve-cluster 9.1.16 replaces such a line."""
+    with Nodes(describe_plain_nodes("pve-9"), ["pve1"], system="pve-9") as nodes:
+        box = nodes["pve1"]
+        nodes.call("pve1", "apply", "--only", "root-login").expect(0)
+        box.run("""sed -i 's/^"PermitRootLogin".*/PermitRootLogin yes/' /etc/ssh/sshd_config""").check()
+        box.run("systemctl reload-or-restart ssh").check()
+        assert read_root_login_settings(box)[0] == "yes"
+        nodes.call("pve1", "verify", "--only", "root-login").expect(1)
+        nodes.call("pve1", "apply", "--only", "root-login").expect(0)
+        assert read_root_login_settings(box)[0] == "prohibit-password"
+        nodes.call("pve1", "verify", "--only", "root-login").expect(0)
 
 
 @pytest.mark.weekly

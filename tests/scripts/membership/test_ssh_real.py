@@ -53,3 +53,17 @@ def test_sshd_accepts_and_ssh_sends_the_ticket_variable(target: str) -> None:
         other = "user=root,host=other,addr=10.99.0.1"
         assert query_setting(box, f"{sshd} -T -C {other}", "permitrootlogin") == ["no"]
         assert query_setting(box, "ssh -G other", "port") == ["2222"]
+
+
+@pytest.mark.parametrize("target", ONE_TARGET_PER_SUITE)
+def test_sshd_uses_the_quoted_root_login_keyword(target: str) -> None:
+    require_system(target)
+    text = describe_plain_nodes(target, tables='[ssh]\nroot_login = "prohibit-password"\n')
+    with Nodes(text, ["pve1"], system=target) as nodes:
+        box = nodes["pve1"]
+        folder = "/etc/ssh" if target.startswith("pve-") else "/etc/openssh"
+        box.put(f"{folder}/sshd_config", "PermitRootLogin yes\n" + box.read(f"{folder}/sshd_config"))
+        install_nearest(box, target, folder)
+        nodes.call("pve1", "apply", "--only", "root-login").expect(0)
+        (policy,) = query_setting(box, "$(command -v sshd) -T", "permitrootlogin")
+        assert policy in ("prohibit-password", "without-password")

@@ -146,14 +146,15 @@ def test_a_policy_that_would_end_the_own_login_is_not_set(shell: ShellRunner) ->
 def test_the_kept_policy_is_the_one_from_before_pvecm(shell: ShellRunner) -> None:
     setup = "phase=need policy=keep; want_block() { cat; }\n" + printing("root_login", "yes")
     setup += succeeding("list_login_blockers")
-    recorded = "printf '# BEGIN pvegen small: root login\\n PermitRootLogin no\\n' >$sshd_config"
+    recorded = "printf '# BEGIN pvegen small: root login\\n%s no\\n' '{}' >$sshd_config"
     blocked = printing("list_login_blockers", "denyusers root")
     shell.write("/etc/ssh/sshd_config")
     table = {
         "": Outcome(0, "want_no_block"),
-        recorded: Outcome(0, "", "PermitRootLogin no"),
-        printing("root_login", "no"): Outcome(0, "", "PermitRootLogin no"),
-        "policy=yes": Outcome(0, "", "PermitRootLogin yes"),
+        recorded.format('"PermitRootLogin"'): Outcome(0, "", '"PermitRootLogin" no'),
+        recorded.format(" PermitRootLogin"): Outcome(0, "", '"PermitRootLogin" no'),  # as written up to 0.15.0
+        printing("root_login", "no"): Outcome(0, "", '"PermitRootLogin" no'),
+        "policy=yes": Outcome(0, "", '"PermitRootLogin" yes'),
         blocked: Outcome(78, "want_no_block", "ssh.root_let_in_failed"),
         f"{blocked}other_nodes=''": Outcome(0, "want_no_block"),
         f"{blocked}phase=want root_policy=yes": Outcome(0, "want_no_block"),

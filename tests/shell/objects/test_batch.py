@@ -95,6 +95,12 @@ def test_arguments_output_and_exit_status_are_those_of_the_program(batch: Batch)
     assert batch.run(step, version="8.4.1") == expected
 
 
+@pytest.mark.parametrize("version", ["9.2.11", "9.3.1"])
+def test_a_tested_version_gets_a_helper(batch: Batch, version: str) -> None:
+    batch.run("pve one; pve two", version)
+    assert batch.list_calls() == ["one program", "two helper"]
+
+
 def test_pvesh_loads_the_api_once_and_its_own_module_for_each_command(batch: Batch) -> None:
     """PVE::CLI::pvesh derives its options from the arguments while it loads."""
     (batch.folder / "PVE/API2.pm").write_text("$PVE::API2::loader = $$;")
@@ -108,7 +114,7 @@ def test_pvesh_loads_the_api_once_and_its_own_module_for_each_command(batch: Bat
     assert batch.run(step) == "/a program\n/b helper\n/c helper\n"
 
 
-@pytest.mark.parametrize("version", ["8.4.1", "9.1.9", "9.3.0", "9.20.1", "10.2.0"])
+@pytest.mark.parametrize("version", ["8.4.1", "9.1.9", "9.4.0", "9.20.1", "10.2.0"])
 def test_an_untested_version_gets_no_helper(batch: Batch, version: str) -> None:
     batch.run("pve one; pve two", version)
     assert batch.list_calls() == ["one program", "two program"]

@@ -58,6 +58,7 @@ HARMLESS_LINES = [
     ("/etc/net/ifaces/eth0/sysctl.conf", "net/ipv4/conf/eth0.5/forwarding=1"),
     ("/etc/net/ifaces/eth0/fw/iptables/filter/INPUT", "-d $IPV4ADDRESS -p tcp --dport 8006 -j DROP"),
     ("/etc/ssh/sshd_config", "#PermitRootLogin prohibit-password"),
+    ("/etc/ssh/sshd_config", '"PermitRootLogin" prohibit-password'),
     ("/etc/chrony/chrony.conf", "pool 2.pool.example.org iburst"),
     ("/etc/timezone", "Etc/UTC"),
 ]

@@ -10,10 +10,10 @@ from helpers.import_facts_support import FACTS
 from pvegen.commands.import_ import import_description
 from pvegen.probe import import_message
 
-NOTE = import_message("untested_release", nodes="pve1", release="9.3", tested="9.2")
+NOTE = import_message("untested_release", nodes="pve1", release="9.4", tested="9.3")
 
 
-@pytest.mark.parametrize(("version", "is_mentioned"), [("9.0.10", False), ("9.2.33", False), ("9.3.1", True)])
+@pytest.mark.parametrize(("version", "is_mentioned"), [("9.0.10", False), ("9.3.1", False), ("9.4.1", True)])
 def test_only_a_newer_minor_release_is_mentioned_and_not_in_the_description(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], version: str, is_mentioned: bool
 ) -> None:

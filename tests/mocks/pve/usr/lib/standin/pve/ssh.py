@@ -17,15 +17,26 @@ PER_NODE_KNOWN_HOSTS_SINCE = (8, 0, 6)
 
 
 def allow_root() -> None:
-    """Facts: "rewrite `^#?PermitRootLogin.*` to `PermitRootLogin yes` (or append it) and reload sshd"."""
+    """Sets PermitRootLogin to yes, and reloads sshd (setup_sshd_config in PVE::Cluster::Setup)."""
     path = Path(ssh_dir(), "sshd_config")
     text = path.read_text()
-    if re.search(r"^PermitRootLogin\s+yes", text, re.MULTILINE):
+    if era() >= (9,):
+        # The worst case of this major version: pve-cluster 9.1.16 recognizes more lines than those before it.
+        match_block = re.search(r"(?mi)^[ \t]*Match[ \t=]", text)
+        end = match_block.start() if match_block else len(text)
+        first_value = re.search(r"(?mi)^[ \t]*PermitRootLogin[ \t=]+(\S+)", text[:end])
+        is_allowed = first_value is not None and first_value[1].lower() == "yes"
+        replaced_line = r"(?mi)^[ \t#]*PermitRootLogin.*"
+    else:
+        end = len(text)
+        is_allowed = bool(re.search(r"(?m)^PermitRootLogin\s+yes\s*$", text))
+        replaced_line = r"(?m)^#?PermitRootLogin.*"
+    if is_allowed:
         return
-    text, count = re.subn(r"^#?PermitRootLogin.*", "PermitRootLogin yes", text, flags=re.MULTILINE)
+    edited, count = re.subn(replaced_line, "PermitRootLogin yes", text[:end], count=1)
     if not count:
-        text += "\nPermitRootLogin yes\n"
-    path.write_text(text)
+        edited = edited.removesuffix("\n") + "\nPermitRootLogin yes\n"
+    path.write_text(edited + text[end:])
     subprocess.run(["systemctl", "reload-or-restart", "sshd"], check=False)
 
 
