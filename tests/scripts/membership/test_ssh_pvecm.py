@@ -48,8 +48,11 @@ def test_apply_restores_the_root_login_after_pvecm_has_overwritten_an_old_block(
     """Up to 0.15.0, the keyword was only indented. pve-cluster 9.1.16 replaces such a line."""
     with Nodes(describe_plain_nodes("pve-9"), ["pve1"], system="pve-9") as nodes:
         box = nodes["pve1"]
-        nodes.call("pve1", "apply", "--only", "root-login").expect(0)
-        box.run("""sed -i 's/^"PermitRootLogin".*/PermitRootLogin yes/' /etc/ssh/sshd_config""").check()
+        path = get_sshd_config_path(box)
+        original = box.read(path)
+        nodes.apply("pve1").expect(0)
+        marker = "pvegen mypve: root login"
+        box.put(path, f"# BEGIN {marker}\nPermitRootLogin yes\n# END {marker}\n{original}")
         box.run("systemctl reload-or-restart ssh").check()
         assert read_root_login_settings(box)[0] == "yes"
         nodes.call("pve1", "verify", "--only", "root-login").expect(1)
