@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c1d643a326f6c09a05736c2019816f4bb067c7cf22630e637eb3946327472cf6'
+digest='5a843cd4fbde3d8b5db0b41b69e77bba8797137745dabd990498c6ff36f0661a'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -7874,7 +7874,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.16.0 etcnet e71e1dfbd53a68eea60b531c414e01b3ea34ce3bff77ffa1b72093016f6c23a5
+# RUNTIME 0.16.0 etcnet 13edd783728fe679b9134ceb3c187f3c5fbdb44c04b3a229be4383ae8bbda0de
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11136,11 +11136,19 @@ print_foreign_text() {
     print_without_blocks "$1" "$undo_pvecm"
 }
 
-# has_pvecm_line_been_added PATH LAST: returns whether the file has gained a line "PermitRootLogin yes". pvecm writes
-# none if LAST has one before its first Match block.
+# has_pvecm_line_been_added PATH LAST: returns whether the file has gained its first line "PermitRootLogin yes", or the
+# first one outside of Match blocks. pvecm writes no other.
 has_pvecm_line_been_added() {
-    if sed '/^[[:blank:]]*[Mm]atch[[:blank:]=]/q' "$2" | grep -q -x 'PermitRootLogin yes'; then return 1; fi
-    [ "$(grep -c -x 'PermitRootLogin yes' "$1")" -gt "$(grep -c -x 'PermitRootLogin yes' "$2")" ]
+    if grep -q -x 'PermitRootLogin yes' "$2"; then
+        has_global_pvecm_line "$1" && ! has_global_pvecm_line "$2"
+    else
+        grep -q -x 'PermitRootLogin yes' "$1"
+    fi
+}
+
+# has_global_pvecm_line PATH: returns whether the file has that line before its first Match block.
+has_global_pvecm_line() {
+    sed '/^[[:blank:]]*[Mm]atch[[:blank:]=]/q' "$1" | grep -q -x 'PermitRootLogin yes'
 }
 
 # merge_texts THEIRS LAST FIRST: prints FIRST with the changes from LAST to THEIRS applied. If both sides have added

@@ -24,11 +24,19 @@ print_foreign_text() {
     print_without_blocks "$1" "$undo_pvecm"
 }
 
-# has_pvecm_line_been_added PATH LAST: returns whether the file has gained a line "PermitRootLogin yes". pvecm writes
-# none if LAST has one before its first Match block.
+# has_pvecm_line_been_added PATH LAST: returns whether the file has gained its first line "PermitRootLogin yes", or the
+# first one outside of Match blocks. pvecm writes no other.
 has_pvecm_line_been_added() {
-    if sed '/^[[:blank:]]*[Mm]atch[[:blank:]=]/q' "$2" | grep -q -x 'PermitRootLogin yes'; then return 1; fi
-    [ "$(grep -c -x 'PermitRootLogin yes' "$1")" -gt "$(grep -c -x 'PermitRootLogin yes' "$2")" ]
+    if grep -q -x 'PermitRootLogin yes' "$2"; then
+        has_global_pvecm_line "$1" && ! has_global_pvecm_line "$2"
+    else
+        grep -q -x 'PermitRootLogin yes' "$1"
+    fi
+}
+
+# has_global_pvecm_line PATH: returns whether the file has that line before its first Match block.
+has_global_pvecm_line() {
+    sed '/^[[:blank:]]*[Mm]atch[[:blank:]=]/q' "$1" | grep -q -x 'PermitRootLogin yes'
 }
 
 # merge_texts THEIRS LAST FIRST: prints FIRST with the changes from LAST to THEIRS applied. If both sides have added

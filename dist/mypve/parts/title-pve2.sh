@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cff846cdc826d0ea99e11fc12ce589de23a186bd923e88a69d6afe3182c6ea7e'
+digest='722dcbe465284f08615c9436a9805920a5c2d8f3615242d5cc4cf880569fca58'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -29,6 +29,7 @@ PVECM_EDITS = {
 MANUAL_EDITS = {
     "a Match block after the installer's line": (YES, f"{YES}{MATCH}{YES}"),
     "another line beside an old Match block": (f"{MATCH}{YES}", f"Port 22\n{MATCH}{YES}"),
+    "a second Match block": (f"{MATCH}{YES}", f"{MATCH}{YES}Match Address 10.1.0.0/24\n{YES}"),
     "another value": ("#PermitRootLogin no\n", "PermitRootLogin prohibit-password\n"),
 }
 
