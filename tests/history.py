@@ -31,6 +31,7 @@ RELEASED_VERSIONS = {
     "d558d3ecc": "0.13.0",
     "96c9e42d7": "0.14.0",
     "6a2d65c8c": "0.15.0",
+    "6663483ab": "0.16.0",
 }
 """Every released commit, oldest first, with the version that its runtime states."""
 RELEASES = tuple(RELEASED_VERSIONS)

@@ -38,7 +38,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.16.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.17.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     print_warned_kinds
     # The limits on the number and the length of lines keep the receipt small.

@@ -6,7 +6,7 @@
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
-    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.16.0'
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.17.0'
     printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi

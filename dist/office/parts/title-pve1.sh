@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7ec42cb1308fdc866a5f2a738a58a0b5a3c8f638eeeaa5de0fdc0d4c94fd2d51'
+digest='457ba277c45e97ea62dbf5e5351f6065207f3d43a93ae8a922427ad983ad6464'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
