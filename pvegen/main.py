@@ -15,7 +15,7 @@ COMMANDS = {
     "init": ("init", "Create a description to start from."),
     "plan": ("plan", "Show what would change on the nodes, and save that plan."),
     "apply": ("apply", "Make the nodes match the description, after one question."),
-    "verify": ("verify", "Test that the nodes are as described and healthy."),
+    "verify": ("verify", "Test that the nodes are as described, and look for faults."),
     "pull": ("pull", "Edit the description to keep changes made in the cluster."),
     "status": ("status", "Show the result of each node's latest scheduled check."),
     "log": ("log", "Show who has applied which changes, and when."),

@@ -5,7 +5,7 @@
 #   plan              the same, and save the plans in the report
 #   apply             show the plans, ask, apply them in order, and verify;
 #                     it creates the cluster, and joins new nodes
-#   verify            test that the nodes are as described and healthy
+#   verify            test that the nodes are as described, and look for faults
 #   update [DIR]      copy the scripts to /root, and show the next step of a
 #                     rolling update; DIR has the APT source files of a medium
 #   update --all      update and reboot all nodes in turn, from DIR or from a

@@ -1,4 +1,4 @@
-# Runs built scripts on their nodes: clusters in parallel, and the nodes of each cluster in order.
+# Runs built scripts on their nodes: clusters in parallel, and the nodes of each cluster in order. Then verifies them.
 #
 #   pvegen build clusters/*.toml
 #   ansible-playbook -i examples/ansible/inventory.py examples/ansible/apply.yml --check    # shows, changes nothing
@@ -18,3 +18,12 @@
       loop: "{{ nodes }}"
       loop_control:
         loop_var: node
+
+    - name: Each node is as described, and no fault is found
+      ansible.builtin.command: "sh /root/{{ hostvars[node].node_name }}.sh verify --text --quiet"
+      delegate_to: "{{ node }}"
+      loop: "{{ nodes }}"
+      loop_control:
+        loop_var: node
+      changed_when: false
+      when: not ansible_check_mode

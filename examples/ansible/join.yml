@@ -5,6 +5,8 @@
     cmd: "sh /root/{{ hostvars[node].node_name }}.sh apply --only trust --quiet"
     creates: /root/.ssh/id_rsa.pub
   delegate_to: "{{ node }}"
+  register: created
+  failed_when: created.rc not in [0, 2]
   changed_when: false
 
 - name: Which key that is

@@ -59,7 +59,9 @@
       until: made.finished
       retries: 3600
       delay: 2
-      changed_when: made.finished and made.rc == 0
+      # 2: the changes are made, but work is left, such as a secret. The other nodes go on, and verify reports it.
+      failed_when: made.finished and made.rc | default(1) not in [0, 2]
+      changed_when: made.finished and made.rc | default(1) in [0, 2]
 
   always:
     - name: Its member lets it in no longer

@@ -10,10 +10,10 @@ from pvegen.commands.receipt_input import Input, check_user_entered_checksum, su
 from pvegen.messages.errors import EXIT_FAILURE, UserError
 from pvegen.node_output import built as builds
 from pvegen.node_output.receipts import fleet_report
-from pvegen.node_output.receipts.fleet_report import ClusterRow, Verdict
+from pvegen.node_output.receipts.fleet_report import ClusterRow
 from pvegen.node_output.receipts.remaining_access import find_remaining_access
 from pvegen.node_output.receipts.summary import Build, Remark, Summary
-from pvegen.node_output.receipts.text_report import format_report_message, format_warned_faults
+from pvegen.node_output.receipts.text_report import format_report_message
 from pvegen.node_output.report_age import warn_of_outdated_report
 from pvegen.output.manifest import MANIFEST
 from pvegen.support.git import read_git_output
@@ -67,19 +67,13 @@ def _make_row(cluster: str, inputs: Sequence[Input], folder: Path) -> ClusterRow
     latest = summary.latest.values()
     return ClusterRow(
         cluster,
-        _judge(summary),
+        "complete" if summary.complete else "incomplete",
         builds=_list_builds(summary, build, folder),
         age=max(0, time.time() - min(receipt.ended for receipt in latest)),
         versions=sorted({receipt.pve for receipt in latest if receipt.pve}),
         access=find_remaining_access(summary, build, folder),
         files=[str(given.path) for given in inputs],
     )
-
-
-def _judge(summary: Summary) -> Verdict:
-    if not summary.complete:
-        return "incomplete"
-    return "faults" if format_warned_faults(summary) else "complete"
 
 
 def _list_builds(summary: Summary, build: Build | None, folder: Path) -> list[tuple[str, str]]:

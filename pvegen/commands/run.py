@@ -22,6 +22,7 @@ from pvegen.messages import errors
 from pvegen.node_output.built import load_build
 from pvegen.node_output.plans.reports import format_plans_as_text
 from pvegen.node_output.plans.summary import summarize_plans
+from pvegen.node_output.receipts.summary import summarize_receipts
 from pvegen.node_output.receipts.tasks import has_unconfirmed_return, would_revert_changes
 from pvegen.node_output.receipts.text_report import RemoteRun
 from pvegen.pull.returns import find_returns_of_build
@@ -302,7 +303,8 @@ def _report_success(run: _Run, *, is_complete: bool) -> Outcome:
     """Prints any manual steps that are left, and returns the outcome of scripts that have all succeeded."""
     is_partial = len(run.names) < len(run.cluster.nodes)
     if run.call in ("verify", "status"):
-        return Outcome(text="", status=0 if is_complete or is_partial else errors.EXIT_FAILURE)
+        has_passed = _have_selected_nodes_passed(run) if is_partial else is_complete
+        return Outcome(text="", status=0 if has_passed else errors.EXIT_FAILURE)
 
     if run.session.manual_steps:
         print_wrapped(run_message("left_behind"))
@@ -310,6 +312,11 @@ def _report_success(run: _Run, *, is_complete: bool) -> Outcome:
     apply_options = run.apply.format_options(run.only)
     connection = format_options(run.apply.connection)
     return describe_success(run.session, run.call, apply_options, connection, is_partial=is_partial)
+
+
+def _have_selected_nodes_passed(run: _Run) -> bool:
+    receipts = list(run.session.parse_receipts().values())
+    return bool(receipts) and summarize_receipts(receipts, load_build(run.cluster.folder)).have_passed(run.names)
 
 
 def _describe_failure(run: _Run) -> Outcome:

@@ -15,11 +15,11 @@ from pvegen.describe.load import DEFAULT
 @click.argument("file", type=options.FILE, default=DEFAULT, metavar="[FILE]")
 @shared_options
 def command(**given: Any) -> int:
-    """Test that the nodes are as described and healthy.
+    """Test that the nodes are as described, and look for faults.
 
     It builds the description first, and changes nothing on the nodes.
 
-    Exit status: 0 the cluster is complete; 4 a node is not as described, or not healthy; 1 a node could not be
+    Exit status: 0 the cluster is complete; 4 a node is not as described, or has a fault; 1 a node could not be
     verified.
     """
     return build_and_run(Request(**given), verify_nodes)

@@ -87,7 +87,8 @@ def describe_success(session: Session, call: str, apply_options: str, connection
         return Outcome(describe("removals_pending", work.removals), errors.EXIT_CHANGES)
     if work.tasks:
         key = "reboot_pending" if work.tasks == work.reboots else "tasks_left"
-        return Outcome(describe(key, work.tasks), status)
+        unfinished = _list_nodes(session, lambda receipt: receipt.status == CHANGES_PENDING)
+        return Outcome(describe(key, work.tasks), errors.EXIT_CHANGES if unfinished else status)
 
     key = "prove" if call == "apply" else "nothing_waits"
     return Outcome(describe(f"{key}_on" if is_partial else key, list(session.statuses)), status)
@@ -106,7 +107,7 @@ def _find_work_in_plans(session: Session, pending: Sequence[str]) -> _RemainingW
 
 
 def _find_work_in_receipts(session: Session, call: str, pending: Sequence[str]) -> _RemainingWork:
-    """Classify the nodes after check or apply. An apply also succeeds if it leaves tasks."""
+    """Classify the nodes after check or apply. An apply that leaves tasks has still run to its end."""
     if call == "check":
         with_tasks = [name for name in _list_nodes(session, tasks.has_only_manual_tasks) if name in pending]
     else:

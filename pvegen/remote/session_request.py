@@ -31,8 +31,8 @@ class Request(NamedTuple):
 
     @property
     def success_statuses(self) -> tuple[int, ...]:
-        """The exit statuses with which the action succeeds."""
-        return CHECK_STATUSES if self.action in ("check", "plan") else (0,)
+        """The exit statuses with which the action succeeds. The receipt of verify names any access that remains."""
+        return CHECK_STATUSES if self.action in ("check", "plan", "verify") else (0,)
 
     def list_script_options(self, node: Node) -> list[str]:
         """Return the options for a node's script. That of a joining node rejects --new-cluster."""

@@ -5,7 +5,6 @@ BEGIN { ClockTolerance = 5000 } # milliseconds
 
 $1 == "node" { Node = Nodes[++NodeCount] = $2 }
 $1 == "pve" && NF > 1 { add_value("pve version", $2) }
-$1 == "part" && NF > 1 { IsPartial[Node] = 1 }
 $1 == "steps" { PlannedSteps[Node] = $0 }
 $1 == "step" { HasResult[Node, $2] = 1 }
 $1 == "began" { Began[Node] = $2 }
@@ -59,7 +58,7 @@ function judge_member(name, is_online) {
 function judge_node(node,    i, other) {
     if (ValueCount[node] > 1) print node " resolves to different addresses: " format_values(node)
     if (Ended[node] + 0 < Began[node] + 0) print "The clock of " node " was set back while its script ran."
-    if (!(node in IsPartial)) judge_steps(node)
+    judge_steps(node)
     if (!(node in IsInCluster)) return
     # A node's list may lack the members that have joined since its script ran.
     for (i = 1; i <= NodeCount; i++) {

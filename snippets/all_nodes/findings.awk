@@ -5,13 +5,14 @@ FNR == 1 {
     end_finding()
     Node = get_stem(FILENAME)
     HasFailure = 0
+    split("", IsFailure)
 }
 TapKind == "key" { DetailLines = 0 }
 TapKind == "detail" && Finding != "" { add_detail() }
 /^      / { next }
 { end_finding() }
 TapKind == "point" && !TapIsOk { begin_result() }
-TapKind == "note" && IsWarning && sub(/^also: /, "", TapText) { Finding = "WARNING " TapText }
+TapKind == "note" && IsWarning && sub(/^also: /, "", TapText) && !repeats_failure(TapText) { Finding = "WARNING " TapText }
 { IsWarning = TapKind == "note" && TapText == "warning" }
 TapKind == "bail" && !HasFailure { Finding = "FAILED " TapText }
 # Usage errors, and the errors of ssh and of the shell, are no TAP.
@@ -28,8 +29,14 @@ function begin_result() {
     if (TapDirective == "TODO") Finding = "TO DO " TapText ": " TapReason
     else {
         Finding = "FAILED " TapText
-        HasFailure = 1
+        HasFailure = IsFailure[TapText] = 1
     }
+}
+
+# The warnings of apply follow the output of verify, which fails on the same faults.
+function repeats_failure(warning,    failure) {
+    for (failure in IsFailure) if (index(warning, failure ". ") == 1) return 1
+    return 0
 }
 
 function add_detail() {

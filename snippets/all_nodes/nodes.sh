@@ -202,7 +202,7 @@ has_status() {
     is_word "$(cat "$results/$1.status" 2>/dev/null)" "$2"
 }
 
-# has_finished NODE: 2 means that changes are pending, or that access remains.
+# has_finished NODE: 2 means that work is left, or that access remains.
 has_finished() {
     has_status "$1" '0 2'
 }

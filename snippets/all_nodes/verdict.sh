@@ -1,6 +1,7 @@
 # --- The command verify, and the last lines of a run
 # The verdict comes from these lines of the receipts: "call COMMAND", "status EXIT-STATUS", "bail ..." (the script
 # stopped early), "step NAME failed", "step NAME waits" (a task is left), and "access NAME" (removed, but can log in).
+# A node's status 2 means that only such access remains, which "finish" reports.
 # The run ends with 0 (done), 1 (failed) or 4 (something is left to do).
 {!# $selected_nodes take part in the run, and $console_node is the first whose changes need its own console. Only
     $first_node changes cluster-wide objects. "with_results KIND NODES COMMAND" appends these nodes' files to the
@@ -18,27 +19,28 @@ verify_nodes() {
 }
 
 verify_node() {
-    job_warnings=''
-    if [ "$call" = apply ]; then job_warnings=--job-warnings; fi
-    follow_script "$1" verify $job_warnings
+    follow_script "$1" verify
     fetch_receipt "$1" verify
     if is_word "$1" "$applied_nodes"; then cat "$results/applied/$1.warnings" >>"$results/$1.output"; fi
 }
 
+# conclude_from_receipts: ends the run with the verdict, which does not depend on the command that has verified.
 conclude_from_receipts() {
     verified_nodes=$(list_nodes_with_line "$selected_nodes" -x -e 'call verify')
     verified_nodes=$(drop_words "$verified_nodes" "$(list_nodes_with_line "$selected_nodes" -e '^bail ')")
     unverified_nodes=$(drop_words "$selected_nodes" "$verified_nodes")
     if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
     age_notice=$(describe_older_build)
-    failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
+    failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^02]|step .* (waits|failed)$)')
     if [ -z "$failed_nodes" ]; then
-        need_agreeing_receipts
+        if [ -z "$only" ]; then need_agreeing_receipts; fi
         conclude 0 "$(describe_success)" ${age_notice:+"$age_notice"}
     fi
     next_step=${age_notice:-$(advise_next_apply)}
-    if [ "$call" = apply ] && has_unforeseen_failure; then
-        conclude 1 "The changes were applied, but checks fail on: $(join_words "$failed_nodes")." "$next_step"
+    if [ "$call" = apply ]; then
+        verify_findings=$(with_results receipt "$failed_nodes" summarize_findings)
+        conclude 4 "The changes were made, but something is left to do on $(join_words "$failed_nodes"): ${verify_findings:-see above}." \
+            "$next_step"
     fi
     conclude 4 "Something is left to do on: $(join_words "$failed_nodes")." "$next_step"
 }
@@ -70,28 +72,13 @@ describe_older_build() {
     echo "  $(format_command 'apply --take-back')"
 }
 
-# has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any
-# step may fail while a member is offline, or while the first node has another build.
-has_unforeseen_failure() {
-    if [ -n "$(list_member_nodes offline)" ]; then return 1; fi
-    if with_results receipt "$selected_nodes" grep -q -x -E -e 'id build[.](other|unrecorded)'; then return 1; fi
-    awk '
-        $1 == "call" { call = $2 }
-        $1 == "step" && call == "apply" && $3 == "waits" { has_task[$2] }
-        $1 == "step" && call == "verify" && $3 == "failed" && !($2 in has_task) { is_unforeseen = 1 }
-        END { exit !is_unforeseen }' "$results"/applied/*.receipt "$results"/*.receipt
-}
-
 describe_success() {
-    faulty_nodes=$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')
     if [ -n "$only" ]; then
         echo "The step $only is as described on: $(join_words "$selected_nodes"). No other step was checked."
     elif [ -n "$(list_nodes_with_line "$selected_nodes" -e '^access ')" ]; then
         echo "Not complete, although the checks pass on: $(join_words "$selected_nodes")."
-    elif [ -n "$faulty_nodes" ]; then
-        echo "As described, but with faults that need repair: $(join_words "$faulty_nodes"). See above."
     else
-        echo "As described and healthy: $(join_words "$selected_nodes")."
+        echo "As described, and no fault was found: $(join_words "$selected_nodes")."
     fi
     unchecked_nodes=$(drop_words "$described_members" "$selected_nodes")
     if [ -z "$unchecked_nodes" ]; then return 0; fi

@@ -88,7 +88,7 @@ get_network_address() {
 can_add_ceph_services() {
     if [ "$phase" = need ] || has_ceph_monitor || is_cluster_state_unknown; then return 0; fi
     actual='' ceph_command=$(as_typed sh "$again" apply --only ceph)
-    leave_to_people {{ fault("ceph.no_monitor", node=v("$node")) }} "$thing" \
+    await_other_nodes leave_to_people {{ fault("ceph.no_monitor", node=v("$node")) }} "$thing" \
         {{ m("ceph.no_monitor_todo", maker=v("$maker"), command=v("$ceph_command")) }} \
         {{ m("ceph.no_monitor_do", maker=v("$maker")) }} false
     return 1

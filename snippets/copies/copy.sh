@@ -74,8 +74,8 @@ want_recent_copy() {
     elif [ "$call" = check ]; then
         request_copy # an earlier step may add or mount the storage
     else
-        leave_to_people {{ check("copy.storage", id=v("$copy_storage")) }} {{ m("copy.storage_todo") }} \
-            {{ m("copy.storage_do") }} false
+        await_ceph_storage "$copy_storage" leave_to_people {{ check("copy.storage", id=v("$copy_storage")) }} \
+            {{ m("copy.storage_todo") }} {{ m("copy.storage_do") }} false
     fi
 }
 

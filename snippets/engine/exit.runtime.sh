@@ -1,13 +1,13 @@
 # --- The end of a run: finished, refused, stopped part way or interrupted
 #
-# The exit status is 0 for success, 1 for a failure, 2 if changes or access remain, and 78 for a refusal. The counters:
+# The exit status is 0 for success, 1 for a failure, 2 if work or access remains, and 78 for a refusal. The counters:
 #   $bad             failures                      $changes_left      manual tasks
 #   $changes         changes, made or pending      $others_changes    changes that another node's script makes
-#                                                  $deferred_changes  changes that wait for the end of an upgrade
+#   $awaited_tasks   tasks that await other nodes  $deferred_changes  changes that wait for the end of an upgrade
 {!# Two variables can name a function: $undo reverts an unfinished operation, and $before_exit cleans up. $receipt_to is
     the receipt to write, and $receipt_file the value of --receipt. $switch is the directory of a network change. #!}
 
-# finish: prints the summary and exits, after all steps have run.
+# finish: prints the verdict and exits, after all steps have run.
 finish() {
     end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end_with_failures ''; fi
@@ -31,18 +31,30 @@ conclude_check() {
     conclude 0 {{ m("end.check_same") }} {{ m("end.part_check_same") }}
 }
 
-# conclude_apply: $then_join is a further sentence if other nodes have yet to join.
+# conclude_apply: the status says only whether the run has done its work, which for "secret" is that secret.
 conclude_apply() {
-    if [ -n "${is_part_of_ask:-}" ]; then end 0 {{ m("ask.applied", count=v("$changes")) }}; fi
-    if [ "$changes_left" = 0 ]; then conclude 0 {{ m("end.apply", count=v("$changes"), again=v("$again"), then=v("${then_join:-}")) }}; fi
-    conclude 0 {{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }}
+    work_status=0
+    if [ "$changes_left" != "$awaited_tasks" ] && [ -z "${secret:-}" ]; then work_status=2; fi
+    if [ -n "${is_part_of_ask:-}" ]; then end "$work_status" {{ m("ask.applied", count=v("$changes")) }}; fi
+    conclude "$work_status" "$(describe_applied)"
 }
 
-# conclude_verify: manual tasks and warnings do not fail the run.
+# describe_applied: prints what an apply has done, and what is left. $then_join is a further sentence if other nodes
+# have yet to join.
+describe_applied() {
+    if [ -n "${first_warned_fault:-}" ]; then printf '%s ' {{ m("end.apply_fault", fault=v("$first_warned_fault")) }}; fi
+    if [ "$changes_left" != 0 ]; then
+        printf '%s\n' {{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }}
+    elif [ -n "${first_warned_fault:-}" ]; then
+        printf '%s\n' {{ m("end.apply_repair", count=v("$changes"), again=v("$again"), then=v("${then_join:-}")) }}
+    else
+        printf '%s\n' {{ m("end.apply", count=v("$changes"), again=v("$again"), then=v("${then_join:-}")) }}
+    fi
+}
+
+# conclude_verify: the status 0 means that nothing is left to do, and that no fault was found.
 conclude_verify() {
-    if [ "$changes_left" != 0 ]; then conclude 0 {{ m("end.verify_left", count=v("$changes_left")) }}; fi
-    if has_warned_of health; then conclude 0 {{ m("end.verify_health") }} {{ m("end.part_verify_warned") }}; fi
-    if has_warned_of jobs; then conclude 0 {{ m("end.verify_jobs") }} {{ m("end.part_verify_warned") }}; fi
+    if [ "$changes_left" != 0 ]; then conclude 1 {{ m("end.verify_left", count=v("$changes_left")) }}; fi
     conclude 0 {{ m("end.verify") }} {{ m("end.part_verify") }}
 }
 

@@ -29,21 +29,25 @@ end_if_access_remains() {
     access_names=$(printf '%s\n' "$access_names" | join_access_names)
     access_sentence={{ m("access.remains", node=v("$node"), names=v("$access_names")) }}
     if [ "$bad" -gt 0 ]; then end_with_failures "$access_sentence "; fi
+    if [ "$call" = verify ] && [ "$changes_left" != 0 ]; then
+        end 1 "$access_sentence "{{ m("end.verify_left", count=v("$changes_left")) }}
+    fi
     if [ -n "${is_part_of_ask:-}" ]; then end 2 "$access_sentence"; fi
+    if [ "$call" = verify ]; then end 2 "$access_sentence "{{ m("end.verify_access") }}; fi
     case $tap in
         *'# TODO by plan'*) end 2 "$access_sentence "{{ m("end.apply_removals", count=v("$changes"), again=v("$again")) }} ;;
     esac
     if [ "$changes_left" = 0 ]; then end 2 "$access_sentence "{{ m("end.apply_access", count=v("$changes")) }}; fi
-    end 2 "$access_sentence "{{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }}
+    end 2 "$access_sentence $(describe_applied)"
 }
 
-# list_remaining_access: prints the marked names. An apply with the steps for Proxmox VE's users adds the deleted ones.
+# list_remaining_access: prints the marked names. A run with the steps for Proxmox VE's users adds the deleted ones.
 list_remaining_access() {
     case $tap in *"# access: "*)
         printf '%s' "$tap" | awk "$awk_tap"'TapKind == "note" && sub(/^access: /, "", TapText) { print TapText }'
         ;;
     esac
-    if [ "$call" != apply ] || [ -n "${secret:-}" ]; then return 0; fi
+    if [ -n "${secret:-}" ] || is_superseded_verify; then return 0; fi
     if [ -z "$only$from" ] || comes_to access || comes_to exclusive; then list_deleted_access; fi
 }
 

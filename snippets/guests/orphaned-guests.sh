@@ -25,6 +25,7 @@ report_orphaned_guests() {
 # advise_on_orphan FILE OWNER --fault ID TEXT: reports the next task for the guest of a former node. If that node is a
 # member again, only it reports the guest, because it knows the state of its storages.
 advise_on_orphan() {
+    awaits_owner=''
     if [ "$2" = "$node" ]; then
         # shellcheck disable=SC2046 # IDs have no blanks
         read_storage_states $(read_storages | cut -d ' ' -f 1)
@@ -33,13 +34,15 @@ advise_on_orphan() {
         return 0
     else
         case " $other_nodes" in
-            *" $2="*) orphan_task={{ m("guest.orphan_waits", node=v("$2")) }} ;;
+            *" $2="*) awaits_owner=yes orphan_task={{ m("guest.orphan_waits", node=v("$2")) }} ;;
             *) orphan_task=$(print_orphan_move "$1" "${member_nodes%% *}") ;;
         esac
     fi
     shift 2
     if [ "$call" = verify ] && [ -z "$member_nodes" ]; then
         failed "$@" help "$orphan_task"
+    elif [ -n "$awaits_owner" ]; then
+        await_other_nodes report_task "$@" "TODO by hand: $orphan_task"
     else
         report_task "$@" "TODO by hand: $orphan_task"
     fi

@@ -18,7 +18,7 @@ want_nameless_job() {
         same "$job"
         if ! is_option_described enabled "$@"; then expect_enabled "$thing"; fi
     elif spoils_job "$@"; then
-        point 'not ok' "$job" {{ m("job.spoilt") }}
+        report_task --fault "job.spoilt|thing=$job" "$job" {{ m("job.spoilt") }}
     else
         # The last line examined was past the end of the file, so the job will be created.
         thing=$job

@@ -59,6 +59,19 @@ have_all_nodes_joined() {
     done
 }
 
+# await_ceph_storage ID COMMAND...: runs a command that may report a task about this storage. A storage on the cluster's
+# own Ceph may need the services of the nodes that have yet to join.
+await_ceph_storage() {
+    awaited_storage=$1
+    shift
+    if is_applying && is_word ceph "$step_names" && ! have_all_nodes_joined; then
+        case $(read_storages | awk -v id="$awaited_storage" '$1 == id { print $2 }') in
+            '' | cephfs | rbd) set -- await_other_nodes "$@" ;;
+        esac
+    fi
+    "$@"
+}
+
 # is_step_deferred: returns whether this step's differences wait for the end of an upgrade. The old description would
 # undo the preparations, and the new one needs the new release on all nodes. --only overrides this.
 is_step_deferred() {
@@ -66,11 +79,11 @@ is_step_deferred() {
 }
 
 # defer_for_upgrade OBJECT: skips a difference while an upgrade is under way, and fails at any other time. apply
-# reports it as a remaining task.
+# and verify report it as a remaining task, except in a scheduled check.
 defer_for_upgrade() {
     is_step_deferred || return 1
-    if [ "$call" = apply ]; then
-        point 'not ok' "$1" {{ m("upgrade.not_applied") }}
+    if [ "$call" != check ] && [ -z "${watching:-}" ]; then
+        report_task --fault "upgrade.deferred|thing=$1" "$1" {{ m("upgrade.not_applied") }}
     else
         point ok "$1" {{ m("upgrade.deferred") }}
         deferred_changes=$((deferred_changes + 1))

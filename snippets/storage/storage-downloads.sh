@@ -24,7 +24,7 @@ want_download() {
         report_pending_download
         return 0
     else
-        report_unavailable_download
+        await_ceph_storage "$download_storage" report_unavailable_download
     fi
     # apply may find the storage mounted, or other records after a join.
     if [ -n "$makes" ] && { [ -z "$download_stamp" ] || is_cluster_state_unknown; }; then

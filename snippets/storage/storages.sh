@@ -50,5 +50,5 @@ expect_storages() {
     if [ "$phase" = need ] || [ "$call" = check ] || { [ "$node" != "$maker" ] && ! is_member; }; then return 0; fi
     if can_leave_test_to_verify && ! has_step_on_storages; then return 0; fi
     if [ "$call" = apply ]; then within 10 storages_are_active "$@"; else read_storage_states "$@"; fi
-    for storage_id in "$@"; do expect_usable_storage "$storage_id"; done
+    for storage_id in "$@"; do await_ceph_storage "$storage_id" expect_usable_storage "$storage_id"; done
 }

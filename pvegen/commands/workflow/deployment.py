@@ -120,14 +120,12 @@ class Deployment:
         *,
         needs_all: bool = False,
         checks_plans: bool = True,
-        job_warnings: bool = False,
         may_install: bool = False,
         apply_follows: bool = False,
     ) -> Session:
         """Run plan, apply or verify on the selected nodes, print the failed checks, and return the ended session.
 
-        A node that has one of the `plans` makes no other changes. With `job_warnings`, verify only warns about failed
-        jobs and faults of disks. The other options are those of `Session.run`.
+        A node that has one of the `plans` makes no other changes. The other options are those of `Session.run`.
         """
         plans = plans or {}
         self.cluster = cluster = self.cluster.prepare_next_run(plans)
@@ -137,7 +135,7 @@ class Deployment:
             cluster,
             cluster.select_nodes(self.names),
             action,
-            self._list_script_options(action, job_warnings=job_warnings),
+            self._list_script_options(action),
             lambda: prompt_member_password(cluster),
             self.receipt_folder,
             self.advice,
@@ -171,12 +169,10 @@ class Deployment:
             save_receipts(session.receipts, self.receipt_folder, action)
         return session
 
-    def _list_script_options(self, action: str, *, job_warnings: bool) -> list[str]:
+    def _list_script_options(self, action: str) -> list[str]:
         options = ["--text" if self.request.verbose else "--tap", *self.request.step_options]
         if action != "verify":
             options += self.request.overrides
-        elif job_warnings:
-            options.append("--job-warnings")
         if action == "apply":
             options.append("--verify-follows")
         return options

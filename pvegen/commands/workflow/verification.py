@@ -13,6 +13,7 @@ from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
 from pvegen.commands.workflow.leftovers import add_leftover_count, print_access_advice
 from pvegen.messages import errors
+from pvegen.messages.catalogue import escape_unprintable
 from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.receipts.summary import ACCESS_REMOVALS, Summary, summarize_receipts
@@ -20,7 +21,6 @@ from pvegen.node_output.receipts.text_report import (
     format_remarks,
     format_status_tables,
     format_verdict,
-    format_warned_faults,
 )
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
@@ -36,7 +36,7 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
 
     `applied` has the receipts of the apply that has just finished, if any.
     """
-    session = deployment.run("verify", job_warnings=applied is not None)
+    session = deployment.run("verify")
     receipts = session.parse_receipts()
     outcome = _report_results(deployment, receipts, applied)
     if outcome.status == 0 and deployment.is_description_edited():
@@ -76,16 +76,15 @@ def _report_results(
         advice = workflow_message("next_verify", command=request.format_command("verify"))
         return Outcome(f"{text} {advice}", errors.EXIT_FAILURE)
 
-    if request.step and not _list_failed_receipts(deployment, receipts):
+    if not summary.have_passed(deployment.names):
+        _print_unreported_tasks(deployment, summary)
+        return _describe_incomplete_cluster(deployment, receipts, applied)
+    if request.step:
         nodes, command = ", ".join(deployment.names), request.format_command("verify", nodes=())
-        return Outcome(workflow_message("healthy_step", step=request.step, nodes=nodes, command=command), status=0)
-    if summary.complete:
-        return Outcome(format_verdict(summary), status=0)
-    if all(receipt.complete for receipt in receipts.values()) and not summary.inconsistencies:
-        return _describe_healthy_nodes(deployment, summary)
-
-    _print_unreported_tasks(deployment, summary)
-    return _describe_incomplete_cluster(deployment, receipts, applied)
+        return Outcome(workflow_message("passed_step", step=request.step, nodes=nodes, command=command), status=0)
+    return (
+        Outcome(format_verdict(summary), status=0) if summary.complete else _describe_passed_nodes(deployment, summary)
+    )
 
 
 def _find_steps_in_state(receipts: Iterable[Receipt], state: str) -> set[str]:
@@ -95,8 +94,8 @@ def _find_steps_in_state(receipts: Iterable[Receipt], state: str) -> set[str]:
 
 def _list_failed_receipts(deployment: Deployment, receipts: Mapping[str, Receipt]) -> list[Receipt]:
     """Return the receipts of the nodes that have not passed all selected steps."""
-    if step := deployment.request.step:
-        return [receipt for receipt in receipts.values() if not receipt.has_passed(step)]
+    if deployment.request.step:
+        return [receipt for receipt in receipts.values() if not receipt.has_passed()]
     return [receipt for receipt in receipts.values() if not receipt.complete]
 
 
@@ -122,13 +121,11 @@ def _print_unreported_tasks(deployment: Deployment, summary: Summary) -> None:
         print_wrapped(f"  {deployment.advice.convert(remark)}")
 
 
-def _describe_healthy_nodes(deployment: Deployment, summary: Summary) -> Outcome:
+def _describe_passed_nodes(deployment: Deployment, summary: Summary) -> Outcome:
     """Return the outcome if the verified nodes have passed, but the cluster cannot be called complete."""
     if others := [name for name in summary.nodes if name not in deployment.names]:
-        faults = format_warned_faults(summary)
-        key = "part_with_faults" if faults else "healthy_part"
         nodes = ", ".join(deployment.names)
-        return Outcome(workflow_message(key, nodes=nodes, faults=faults, others=", ".join(others)), status=0)
+        return Outcome(workflow_message("passed_part", nodes=nodes, others=", ".join(others)), status=0)
 
     actions = [action for action in summary.next_actions if action.code not in ACCESS_REMOVALS]
     for remark in format_remarks(actions, summary):
@@ -139,12 +136,12 @@ def _describe_healthy_nodes(deployment: Deployment, summary: Summary) -> Outcome
 def _describe_incomplete_cluster(
     deployment: Deployment, receipts: Mapping[str, Receipt], applied: Mapping[str, Receipt] | None
 ) -> Outcome:
-    """Return the outcome if some checks have failed. After apply, a failure that it has not foreseen is an error."""
+    """Return the outcome if some checks have failed. Only its text depends on the apply before."""
     failed = _list_failed_receipts(deployment, receipts)
     offline = sorted({name for receipt in receipts.values() for name in tasks.list_offline_members(receipt)})
     apply_receipts = list((applied or {}).values())
 
-    command, status = deployment.request.format_command("apply"), errors.EXIT_CHANGES
+    command = deployment.request.format_command("apply")
     if any(map(tasks.is_waiting_for_upgrade, failed)):
         key = "left_upgrade"
     elif offline:
@@ -152,13 +149,14 @@ def _describe_incomplete_cluster(
     elif failed and all(map(tasks.needs_only_reboot, failed)):
         key = "left_reboot"
     elif failed and all(map(tasks.needs_only_repairs, failed)):
-        key, command = "left_repairs", deployment.request.format_command("verify")
+        key = "left_repairs" if applied is None else "left_faults"
+        command = deployment.request.format_command("verify")
     elif failed and all(map(tasks.has_only_blocked_removals, failed)):
         key = "left_blocked"
     elif applied is None:
         key = "left_differences" if failed else "left_tasks"
     elif _has_unforeseen_failure(failed, apply_receipts):
-        key, status = "left_unhealthy", errors.EXIT_FAILURE
+        key = "left_faults"
     elif any(receipt.removals for receipt in apply_receipts):
         key = "left_removals"
     elif any(receipt.missing_secrets for receipt in apply_receipts):
@@ -168,8 +166,9 @@ def _describe_incomplete_cluster(
 
     nodes = ", ".join(offline or [receipt.node for receipt in failed])
     blocked_count = len({name for receipt in failed for name in receipt.blocked_removals})
-    text = workflow_message(key, cluster=deployment.cluster.name, nodes=nodes, command=command, count=blocked_count)
-    outcome = Outcome(deployment.advice.convert(text), status)
+    facts = {"cluster": deployment.cluster.name, "nodes": nodes, "faults": _summarize_failures(failed)}
+    text = workflow_message(key, **facts, command=command, count=blocked_count)
+    outcome = Outcome(deployment.advice.convert(text), errors.EXIT_CHANGES)
 
     if blocked_count and key != "left_blocked":
         outcome = outcome.start_last_line(workflow_message("left_blocked", count=blocked_count))
@@ -177,6 +176,13 @@ def _describe_incomplete_cluster(
     if with_tasks and key != "left_reboot" and any(receipt.failures for receipt in failed):
         return outcome.start_last_line(workflow_message("also_tasks", nodes=", ".join(with_tasks)))
     return outcome
+
+
+def _summarize_failures(receipts: Iterable[Receipt]) -> str:
+    """Return the text of the first failed check, and the number of the other ones."""
+    first, *others = dict.fromkeys(failure for receipt in receipts for failure in receipt.failures) or [""]
+    fault = escape_unprintable(first.removesuffix("."))
+    return workflow_message("further_faults", fault=fault, count=len(others)) if others else fault
 
 
 def _has_unforeseen_failure(verified: list[Receipt], applied: list[Receipt]) -> bool:

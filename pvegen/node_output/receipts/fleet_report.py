@@ -12,7 +12,7 @@ from pvegen.node_output.receipts.summary import format_age
 from pvegen.node_output.receipts.text_report import format_text_table, load_receipt_messages
 from pvegen.support.wrapping import wrap_for_terminal
 
-Verdict = Literal["complete", "faults", "incomplete", "no_report", "unusable"]
+Verdict = Literal["complete", "incomplete", "no_report", "unusable"]
 # The number of names in one cell. The JSON format has all.
 _MAX_NAMES = 10
 _COLUMNS = ("cluster", "verdict", "commit", "build", "age", "version", "access")
@@ -37,8 +37,8 @@ class ClusterRow(NamedTuple):
 
     @property
     def has_failed(self) -> bool:
-        """Whether the row makes the command fail. Like for one cluster, a fault that is only a warning does not."""
-        return self.verdict not in ("complete", "faults")
+        """Whether the row makes the command fail."""
+        return self.verdict != "complete"
 
 
 def format_fleet_text(rows: Sequence[ClusterRow], problems: Sequence[str]) -> str:
@@ -46,7 +46,7 @@ def format_fleet_text(rows: Sequence[ClusterRow], problems: Sequence[str]) -> st
     lines = [*format_text_table(iter([_list_headings(), *map(_list_cells, rows)])), ""]
     if problems:
         lines += [load_receipt_messages()["left_out"], *(f"  - {problem}" for problem in problems), ""]
-    if any(row.verdict in ("faults", "incomplete") for row in rows):
+    if any(row.verdict == "incomplete" for row in rows):
         lines.append(load_receipt_messages()["fleet_details"])
     return "\n".join([*lines, wrap_for_terminal(_format_result(rows, problems))])
 
@@ -126,7 +126,7 @@ def _format_html_row(row: ClusterRow) -> str:
     is_current = all(age == "current" for _, age in row.builds)
     access_state = "" if row.access.is_complete else "waits"
     classes = {
-        "verdict": {"complete": "ok", "faults": "waits"}.get(row.verdict, "failed"),
+        "verdict": "failed" if row.has_failed else "ok",
         "build": "" if is_current else "failed",
         "access": "long failed" if row.access.names else f"long {access_state}",
     }
@@ -141,7 +141,6 @@ def _format_result(rows: Sequence[ClusterRow], problems: Sequence[str]) -> str:
     messages = load_receipt_messages()
     groups = {
         "fleet_result_failed": [row.cluster for row in rows if row.has_failed],
-        "fleet_result_faults": [row.cluster for row in rows if row.verdict == "faults"],
         "fleet_result_access": [row.cluster for row in rows if row.access.names],
     }
     sentences = [messages[key].format(names=_join_names(names)) for key, names in groups.items() if names]

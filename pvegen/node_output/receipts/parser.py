@@ -40,7 +40,7 @@ _MAX_VALUE_LENGTH = 800
 # The limit for each kind of repeated line. A cluster has at most about 32 nodes.
 _MAX_ENTRIES = 100
 WARNED_KINDS = ("health", "jobs")
-"""The kinds of faults that fail verify, but are only warnings after apply (fail_or_warn in the node script)."""
+"""The kinds of faults that check and apply only warn of. Up to pvegen 0.16.0, so did the verify that followed apply."""
 
 
 class BrokenReceipt(Exception):
@@ -122,18 +122,19 @@ class Receipt:
 
     @property
     def has_failed(self) -> bool:
-        """Whether the run has failed. An apply that ends with 2 has finished, but has left access in place."""
-        return self.status != 0 and (self.call, self.status) != ("apply", 2)
+        """Whether the run has failed. An apply or verify that ends with 2 has finished, but work or access remains."""
+        return self.status != 0 and (self.status != 2 or self.call == "check")
 
     @property
     def complete(self) -> bool:
-        """Whether all steps of the script have run and found the node as described."""
-        done = all(self.steps.get(step) in ("ok", "accepted") for step in self.planned if step != "host")
-        return self.status == 0 and not self.part and bool(self.planned) and done
+        """Whether all steps of the script have run and passed."""
+        steps = [step for step in self.planned if step != "host"]
+        return not self.part and bool(self.planned) and self.steps.keys() >= set(steps) and self.has_passed()
 
-    def has_passed(self, step: str) -> bool:
-        """Return whether a run with --only has succeeded. A step that has nothing to check reports no result."""
-        return self.status == 0 and self.steps.get(step, "ok") in ("ok", "accepted")
+    def has_passed(self) -> bool:
+        """Return whether the steps that ran have found no fault, and left nothing to do. Access is not judged."""
+        are_steps_done = all(state in ("ok", "accepted") for state in self.steps.values())
+        return are_steps_done and not self.has_failed and not self.warned_kinds
 
 
 def load_receipt(path: Path) -> Receipt:

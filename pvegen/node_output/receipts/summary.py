@@ -8,13 +8,14 @@ A receipt is the result file of one run of a node script. Its `call` is the acti
 - next_prove: check has found nothing to change, so verify is next;
 - next_typed: a manual action is needed;
 - next_mend, next_unsound: check or apply has failed, or verify has;
+- next_health, next_jobs: the run has only warned of a fault;
 - next_whole: only some steps have run.
 """
 
 import re
 import shlex
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from pvegen.node_output.receipts.history import PastBuild
@@ -83,6 +84,16 @@ class Summary(NamedTuple):
     past_builds: Mapping[str, PastBuild]
     ages: Mapping[str, float]
     bundle_command: str = ""
+
+    def have_passed(self, nodes: Collection[str]) -> bool:
+        """Return whether verify has passed on these nodes, whatever the others need. Access is judged separately.
+
+        Runs with --only or --from speak only for their steps.
+        """
+        receipts = [self.latest[node] for node in nodes if node in self.latest]
+        if len(receipts) == len(nodes) and all(receipt.part for receipt in receipts):
+            return all(receipt.has_passed() for receipt in receipts)
+        return not self.inconsistencies and not any(action.facts.get("node") in nodes for action in self.next_actions)
 
 
 def summarize_receipts(
@@ -349,9 +360,11 @@ def _list_next_actions(
         return [_make_report_message("next_apply" if receipt.status else "next_prove", node=node)]
 
     remarks = [_make_report_message("next_typed", node=node, what=what) for what in receipt.manual]
+    if receipt.call == "verify" and receipt.manual:
+        # Such a task, like moving a guest back, may be what a failure is waiting for.
+        return remarks + (_advise_on_failure(receipt, latest) if receipt.failures or receipt.bail else [])
     if receipt.has_failed:
-        # A task of verify, such as moving a guest back, may be what a failure is waiting for.
-        return (remarks if receipt.call == "verify" else []) + _advise_on_failure(receipt, latest)
+        return _advise_on_failure(receipt, latest)
     if receipt.call != "check" and (receipt.manual or receipt.removals):
         if receipt.removals:
             # A node that has just joined reports the root keys that it has brought, but the first node removes them.
@@ -359,6 +372,8 @@ def _list_next_actions(
             remover = built.order[0] if built and is_shared else node
             remarks.append(_make_report_message("next_removals", node=remover, objects=", ".join(receipt.removals)))
         return remarks
+    if receipt.warned_kinds:
+        return [_make_report_message(f"next_{kind}", node=node) for kind in receipt.warned_kinds]
     if not receipt.complete:
         return [_make_report_message("next_whole", node=node, call=receipt.call)]
     return [_make_report_message("next_verify", node=node)] if receipt.call == "apply" else []

@@ -67,9 +67,10 @@ def waits_for_members_to_leave(receipt: Receipt) -> bool:
 
 
 def needs_only_repairs(receipt: Receipt) -> bool:
-    """Return whether all failures are among the REPAIRS, and there is at least one."""
+    """Return whether there are failures, and all are among the REPAIRS or in the step health, which changes nothing."""
     keys = [receipt.message_ids.get(text, "") for text in receipt.failures]
-    return bool(keys) and all(key.startswith(REPAIRS) for key in keys)
+    failed_steps = [step for step, state in receipt.steps.items() if state == "failed"]
+    return bool(keys) and (failed_steps == ["health"] or all(key.startswith(REPAIRS) for key in keys))
 
 
 def needs_only_secrets(receipt: Receipt) -> bool:

@@ -15,7 +15,7 @@ from functools import partial
 from typing import NamedTuple
 
 from pvegen.messages import catalogue
-from pvegen.node_output.receipts.parser import WARNED_KINDS, Receipt
+from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.receipts.summary import Build, Remark, Summary, format_age, is_check_overdue
 from pvegen.node_output.receipts.wording import merge_shared_remarks, refine_advice
 from pvegen.support.wrapping import get_terminal_width, wrap_for_terminal, wrap_line
@@ -108,24 +108,7 @@ def format_status_tables(summary: Summary, built: Build | None) -> list[str]:
 
 def format_verdict(summary: Summary) -> str:
     """Return the last line of the status report, which says whether the cluster is completely set up."""
-    faults = format_warned_faults(summary)
-    if not summary.complete:
-        key = "not_complete"
-    elif faults:
-        key = "complete_with_faults"
-    else:
-        key = "complete"
-    return load_receipt_messages()[key].format(cluster=summary.cluster, faults=faults)
-
-
-def format_warned_faults(summary: Summary) -> str:
-    """Return a clause that names the nodes which have only warned about a fault, or "" if there are none."""
-    clauses = []
-    for kind in WARNED_KINDS:
-        nodes = [name for name, receipt in summary.latest.items() if kind in receipt.warned_kinds]
-        if nodes:
-            clauses.append(load_receipt_messages()[f"warned_{kind}"].format(nodes=", ".join(nodes)))
-    return "; ".join(clauses)
+    return load_receipt_messages()["complete" if summary.complete else "not_complete"].format(cluster=summary.cluster)
 
 
 def _format_list_item(line: str) -> list[str]:

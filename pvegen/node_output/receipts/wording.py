@@ -56,6 +56,8 @@ def _advise_by_cause(remark: Remark, receipt: Receipt) -> list[Remark]:
             return [Remark("next_members", {**remark.facts, "down": ", ".join(offline)})]
         if tasks.needs_only_secrets(receipt):
             return [Remark("next_secret", remark.facts)]
+        if tasks.needs_only_repairs(receipt):
+            return [Remark("next_repair", remark.facts)]
     if remark.code == _NEEDS_APPLY and receipt.status == _PENDING and tasks.has_only_manual_tasks(receipt):
         return [Remark(_MANUAL_TASK, {"node": node, "what": task}) for task in receipt.manual]
     return [remark]

@@ -71,7 +71,7 @@ def count_questions(console: Console) -> Counter[str]:
 def assert_one_command_sets_up(site: Site) -> None:
     """Follows the page. Besides the console's node, it logs in to two machines."""
     with site.follow_page() as console:
-        assert f"As described and healthy: {', '.join(site.nodes.node)}." in console.run(APPLY)
+        assert f"As described, and no fault was found: {', '.join(site.nodes.node)}." in console.run(APPLY)
     assert count_questions(console) == {
         "continue connecting": 2,
         "password:": 2,
@@ -166,6 +166,6 @@ def test_the_same_command_continues_after_a_cut_network_and_ctrl_c(lab: MakeLab,
         console.answer("", CTRL_C)
         console.wait_for_status(130)
         nodes["pve3"].run("flock /run/pvegen/lock true", timeout=600).check()
-        assert "As described and healthy: pve1, pve2, pve3." in console.run(APPLY)
+        assert "As described, and no fault was found: pve1, pve2, pve3." in console.run(APPLY)
     assert_site_works(site)
     nodes.until(lambda: " joins\n" not in nodes["pve1"].read("/root/.ssh/authorized_keys"), "no temporary key is left")

@@ -46,13 +46,13 @@ def test_the_first_node_forms_the_cluster_and_a_member_adds_a_node(nodes: Nodes,
     summary, _ = output.split("Type yes")
     assert "Irreversible: pve1: create cluster mypve pve2: join cluster mypve through pve1" in summary
     assert "q: cancel" not in output and "pvecm add" not in summary
-    assert output.endswith("As described and healthy: pve1, pve2.")
+    assert output.endswith("As described, and no fault was found: pve1, pve2.")
     first.fetch_report()
     first.pvegen(0, "receipts", "mypve.report")
 
     first.console = nodes["pve2"]
     first.carry(describe(3), with_runbook=True)
-    assert first.run(0, APPLY, ANSWERS).endswith("As described and healthy: pve1, pve2, pve3.")
+    assert first.run(0, APPLY, ANSWERS).endswith("As described, and no fault was found: pve1, pve2, pve3.")
     for node in nodes.node.values():
         assert is_member(node) and list_temporary_keys(node) == ""
         assert node.run(f"grep -r -l -w -e {PASSWORD} /run/pvegen /root/.ssh {MOUNT}/mypve.report").stdout == ""

@@ -73,7 +73,7 @@ def test_a_dead_network_is_reverted_with_its_reason_and_a_repaired_one_joins(nod
 
     # The join follows the lost login, so it needs the temporary key to have lasted.
     output = apply_with_lost_login(nodes, medium, 0, lambda: nodes.switch.forward("pve2", "eth1", enabled=True))
-    assert output.endswith("As described and healthy: pve1, pve2.")
+    assert output.endswith("As described, and no fault was found: pve1, pve2.")
     assert nodes["pve2"].exists("/sys/class/net/vmbr0/lower_eth1")
 
 
@@ -93,4 +93,4 @@ def test_a_member_returns_from_a_dead_network_without_a_password(nodes: Nodes, m
     nodes.agree()
 
     nodes.switch.forward("pve2", "eth1", enabled=True)
-    assert medium.run(0, APPLY).endswith("As described and healthy: pve1, pve2.")
+    assert medium.run(0, APPLY).endswith("As described, and no fault was found: pve1, pve2.")

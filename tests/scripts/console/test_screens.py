@@ -77,5 +77,5 @@ def test_the_output_of_each_command_fits_on_one_screen(make: Make, name: str) ->
             options = "--token-file /root/token" if "token/" in wanted else "--password-fd 0"
             box.run(f"sh {script} {wanted} {options}", stdin="secret\n").check()
         assert "\nDone. Changes: 0. " in run_on_one_screen(box, script, "apply")
-        assert "\nThe node is as described and healthy.\n" in run_on_one_screen(box, script, "verify")
+        assert "\nThe node is as described, and no fault was found.\n" in run_on_one_screen(box, script, "verify")
         assert "\nNothing to do: " in run_on_one_screen(box, script, "check")

@@ -70,7 +70,7 @@ def test_check_apply_verify_and_rollback_print_readable_text_on_a_terminal() -> 
             and "\nDone. Changes: 0. " in done.stdout
         ), done.stdout
         done = run_on_console(box, "verify")
-        assert done.status == 0 and "\nThe node is as described and healthy.\n" in done.stdout
+        assert done.status == 0 and "\nThe node is as described, and no fault was found.\n" in done.stdout
 
         # --tap and --text select the format, wherever the output goes.
         assert parse(box.run("sh /root/pve1.sh verify --tap", tty=True).stdout).bail is None

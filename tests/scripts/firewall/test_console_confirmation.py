@@ -31,7 +31,7 @@ def test_one_console_keeps_a_change_only_after_working_logins_and_a_yes(tmp_path
         medium = Medium(first, tmp_path)
         medium.carry(describe(FIREWALL))
         output = medium.run(0, at_real_console(f"{ALL_NODES} apply"), ANSWERS)
-        assert output.endswith("As described and healthy: pve1, pve2.")
+        assert output.endswith("As described, and no fault was found: pve1, pve2.")
         assert (output.count("Type yes"), output.count(QUESTION)) == (3, 2)
         assert "10.0.7.0/24" in first.read("/etc/pve/nodes/pve2/host.fw")
         before = first.read(CLUSTER_FW)

@@ -71,8 +71,8 @@ def test_verify_fails_on_a_missing_backup_disk_and_a_cut_migration_network(clust
             "health.migration|name=pve2|network=10.9.0.0/24",
             "health.unmounted|id=usb|path=/mnt/usb",
         ]
-        warned = cluster.call("pve1", "verify", "--from", "manager", "--job-warnings").expect(0)
-        assert "storage usb would write" in warned.stdout and not has_script_message(warned.stdout, "end.verify")
+        warned = cluster.call("pve1", "apply", "--only", "health").expect(0)
+        assert "storage usb would write" in warned.stdout and has_script_message(warned.stdout, "end.apply_fault")
     for number, peer in enumerate(cluster.node.values(), 1):
         peer.run(f"ip address del 10.9.0.{number}/24 dev vmbr0").check()
 

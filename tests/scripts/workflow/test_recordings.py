@@ -42,7 +42,7 @@ ARGUMENTS = {
     "plan": "/root/plan --receipt /root/receipt",
     "apply": "--plan /root/plan --receipt /root/receipt",
     "secret": f"{SECRET} --data-file /etc/hostname",
-    "verify": "--job-warnings --receipt /root/receipt",
+    "verify": "--receipt /root/receipt",
 }
 
 

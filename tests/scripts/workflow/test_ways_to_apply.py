@@ -111,7 +111,7 @@ def test_all_ways_agree(name: str, box: Sandbox, tmp_path: Path) -> None:
         assert advises_apply(output) == (verdict in ("incomplete", "failed", "refused", "interrupted"))
         assert bool(re.search(r"(?m)^Access remains .*user/bob@sso", output)) == (verdict == "access remains")
     for output in (remote.output, driven.output):
-        assert ("described and healthy" in output) == (verdict == "complete")
+        assert ("no fault was found" in " ".join(output.split())) == (verdict == "complete")
         values = {"nodes": unapplied_access} if unapplied_access else {}
         assert has_command_message(output, "workflow", "access_unapplied", **values) == bool(unapplied_access)
 

@@ -119,14 +119,13 @@ def test_a_change_that_can_lock_out_pauses_after_the_first_node(
     result = console.call(f"apply {options}")
     assert (result.status, console.list_events("apply")) == (status, APPLIED[:applied])
     assert ("Try a new login to: pve1." in result.stdout) == made_change
-    assert result.stdout.endswith("when you apply: pve2.\n" if applied == 1 else "healthy: pve1, pve2.\n")
+    assert result.stdout.endswith("when you apply: pve2.\n" if applied == 1 else "was found: pve1, pve2.\n")
 
 
-@pytest.mark.parametrize(("line", "status", "text"), [("access user/eve", 4, "user/eve"), ("jobs failed", 0, "faults")])
-def test_passing_checks_do_not_hide_access_or_faults(console: Console, line: str, status: int, text: str) -> None:
-    console.write("/srv/pve2.verify", f"receipt_lines='{line}'")
+def test_passing_checks_do_not_hide_access(console: Console) -> None:
+    console.write("/srv/pve2.verify", "receipt_lines='access user/eve' status=2")
     result = console.call("verify")
-    assert result.status == status and text in result.stdout and "and healthy" not in result.stdout
+    assert result.status == 4 and "user/eve" in result.stdout and "no fault" not in result.stdout
 
 
 @pytest.mark.parametrize("has_launcher", [True, False])
@@ -137,10 +136,17 @@ def test_the_report_says_whether_the_node_lacks_the_launcher(console: Console, h
     assert parse_report("report", console.get_path(REPORT).read_bytes()).lacks_launcher != has_launcher
 
 
-def test_only_the_nodes_with_faults_are_said_to_have_them(console: Console) -> None:
-    console.write("/srv/pve2.verify", "receipt_lines='health failed'")
-    verdict = console.call("verify").stdout.splitlines()[-1]
-    assert "pve2" in verdict and "pve1" not in verdict
+def test_the_last_lines_of_apply_name_the_fault_once_and_only_its_node(console: Console) -> None:
+    console.write("/srv/pve2.apply", "printf '    # %s\\n' warning 'also: a job has failed. Fix it.'")
+    console.write(
+        "/srv/pve2.verify",
+        "echo '    not ok 1 - a job has failed'; receipt_lines='point not ok - a job has failed' status=1",
+    )
+    result = console.call("apply --yes")
+    assert result.status == 4 and "FAILED a job" in result.stdout and "WARNING" not in result.stdout
+    assert "The changes were made, but something is left to do on pve2: a job has failed." in " ".join(
+        result.stdout.split()
+    )
 
 
 @pytest.mark.parametrize(("script_status", "status"), [(0, 0), (2, 4)])

@@ -47,7 +47,8 @@ def run_ask(folder: Path, setup: str, options: str = "") -> tuple[list[str], int
         ("plan1='echo secret user/anna@pve >receipt'", "plan", 78),
         (f"plan1='echo secret subscription >receipt' {FURTHER_CHANGE}", "plan secret plan question apply verify", 0),
         ("apply1='return 78'", "plan question apply", 78),
-        ("apply1='return 2'", "plan question apply verify", 2),
+        ("apply1='return 2'", "plan question apply verify", 0),
+        ("apply1='return 2' verify1='return 2'", "plan question apply verify", 2),
         (NEEDS_PASSWORD, "plan question apply secret plan verify", 0),
         (f"{NEEDS_PASSWORD} secret1=false", "plan question apply secret secret plan verify", 0),
         (f"{NEEDS_TOKEN}; secret1=true", "plan question apply secret token plan verify", 0),
@@ -74,7 +75,7 @@ def test_the_options_reach_each_command(tmp_path: Path) -> None:
     (plan, _, apply, verify), _ = run_ask(tmp_path, "", "--only access --take-back --overwrite")
     assert all("--only access --take-back --overwrite" in call for call in (plan, apply))
     assert apply.startswith(f"apply --plan {plan.split()[1]} ")
-    assert verify.startswith("verify --job-warnings --only access ")
+    assert verify.startswith("verify --only access ")
 
 
 @pytest.mark.parametrize("arguments", ["--ask", "verify --ask", "apply --ask --plan file"])

@@ -38,12 +38,12 @@ def test_verify_ends_without_pve_cluster_unless_it_is_starting(state: str, lines
 
 def finish_run(setup: str) -> str:
     """Returns the exit status and the last line of a run without changes."""
-    start = "bad=0 changes=0 changes_left=0 others_changes=0 deferred_changes=0 step_names='time access watch'"
+    start = "bad=0 changes=0 changes_left=0 awaited_tasks=0 others_changes=0 deferred_changes=0 step_names='time access watch'"
     return run_runtime(f"""end() {{ echo "$1 $2"; exit; }}; {start}; {setup}; finish""")
 
 
 @pytest.mark.parametrize("part", ["only=time", "from=time"])
-@pytest.mark.parametrize("run", ["call=check", "call=apply", "call=verify", "call=verify warned_kinds=jobs"])
+@pytest.mark.parametrize("run", ["call=check", "call=apply", "call=verify"])
 def test_a_partial_run_speaks_only_for_its_steps(run: str, part: str) -> None:
     line = finish_run(f"{run} {part}")
     assert line.startswith("0 Only the step") and " time " in line and "node is" not in line

@@ -308,7 +308,7 @@ def test_the_rules_are_judged_again_before_the_change(shell: ShellRunner) -> Non
 
 @pytest.mark.parametrize(
     ("setup", "status", "is_reported"),
-    [("call=verify", 1, True), ("call=verify job_warnings=yes", 0, True), ("call=apply", 0, False)],
+    [("call=verify", 1, True), ("call=apply", 0, False)],
 )
 def test_an_enabled_firewall_fails_only_verify(shell: ShellRunner, setup: str, status: int, is_reported: bool) -> None:
     shell.write(CLUSTER_FW, ENABLED)

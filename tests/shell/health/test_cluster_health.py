@@ -39,7 +39,7 @@ def judge(folder: Path, files: Files, command: str, awk: str = AWKS[0]) -> list[
         look_member() {{ member_nodes='pve1 pve2 pve3'; }}
         in_its_cluster() {{ true; }}
         PATH={folder}/bin:$PATH node=pve1 other_nodes='pve2=a pve3=b' makes=yes
-        phase=want call=verify job_warnings='' line_break='\n'
+        phase=want call=verify line_break='\n'
         set -u
         cd {folder}
         {command}
@@ -145,9 +145,9 @@ UNUSED_STORAGES = NO_DISKS | {"disabled storage": LOCAL | {"storage.cfg": "zfspo
 
 
 @pytest.mark.not_quick
-def test_an_inactive_storage_with_a_guests_disk_fails_verify_and_warns_after_apply(tmp_path: Path) -> None:
-    commands = "report_other_storages; job_warnings=yes; report_other_storages"
-    assert judge(tmp_path, INACTIVE | LOCAL, commands) == ["health.inactive", "warning"]
+def test_an_inactive_storage_with_a_guests_disk_fails_verify(tmp_path: Path) -> None:
+    commands = "report_other_storages"
+    assert judge(tmp_path, INACTIVE | LOCAL, commands) == ["health.inactive"]
 
 
 @pytest.mark.parametrize("name", UNUSED_STORAGES)

@@ -70,7 +70,7 @@ def judge(folder: Path, files: Files, arguments: str = "'' ''", setup: str = "",
         same() {{ :; }}
         note() {{ echo note; }}
         note_warning() {{ echo warning; }}
-        PATH={folder}/bin:$PATH node=pve1 phase=want step=health call=verify job_warnings='' line_break='\n'
+        PATH={folder}/bin:$PATH node=pve1 phase=want step=health call=verify line_break='\n'
         {setup}
         set -u
         expect_healthy_disks {arguments}
@@ -218,6 +218,6 @@ def test_a_described_pool_is_tested_only_for_its_free_space(tmp_path: Path) -> N
 
 
 @pytest.mark.not_quick
-@pytest.mark.parametrize("run", ["call=check", "call=apply", "job_warnings=yes"])
+@pytest.mark.parametrize("run", ["call=check", "call=apply"])
 def test_other_runs_only_warn(run: str, tmp_path: Path) -> None:
     assert judge(tmp_path, ZFS_ROOT | mock_zpool("DEGRADED"), setup=run) == ["warning"]

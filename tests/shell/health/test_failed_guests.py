@@ -40,7 +40,7 @@ def verify(folder: Path, files: Files, awk: str = AWKS[0]) -> str:
     commands = f"""{chapters}
         failed() {{ echo "$2 $3 $7"; }}
         cd {folder}
-        node=pve1 phase=want call=verify job_warnings=''
+        node=pve1 phase=want call=verify
         set -u
         report_failed_guests 2>&1
     """

@@ -75,7 +75,7 @@ def run_check(folder: Path, files: Files, setup: str = "", awk: str = AWKS[0]) -
     commands = f"""{chapters}
         failed() {{ echo "$2"; }}
         same() {{ :; }}
-        PATH={folder}/bin:$PATH node=pve1 phase=want step=health call=verify job_warnings=''
+        PATH={folder}/bin:$PATH node=pve1 phase=want step=health call=verify
         cluster=small state_dir={folder}/var/lib/pvegen/small
         {setup}
         set -u

@@ -60,7 +60,7 @@ def judge(folder: Path, command: str, options: list[str], awk: str = AWKS[0]) ->
         failed() {{ case $3 in *': '*) echo "failed $5: ${{3##*: }}" ;; *) echo "failed $5" ;; esac; }}
         note_warning() {{ echo "warning $1"; }}
         note() {{ echo "note $1"; }}
-        node=pve1 phase=want call=verify job_warnings=''
+        node=pve1 phase=want call=verify
         {command}
     """
     return run_runtime(commands, awk=awk, paths={"/etc/pve": folder}).splitlines()
@@ -217,7 +217,7 @@ def test_a_node_without_jobs_and_guests_starts_no_program(tmp_path: Path) -> Non
     assert judge(tmp_path, command, []) == []
 
 
-@pytest.mark.parametrize("run", ["call=check", "call=apply", "job_warnings=yes"])
+@pytest.mark.parametrize("run", ["call=check", "call=apply"])
 def test_other_runs_only_warn(run: str, tmp_path: Path) -> None:
     write_history(tmp_path, STOPPED, [FAILED])
     (warning,) = judge(tmp_path, f"{run}; {BACKUP}", ["all 1"])
@@ -227,9 +227,9 @@ def test_other_runs_only_warn(run: str, tmp_path: Path) -> None:
 @pytest.mark.parametrize("task", [FAILED, Task(100, "OK", saved=BOTH)], ids=["failed", "succeeded"])
 def test_the_last_line_and_the_receipt_report_a_job_warning(task: Task, tmp_path: Path) -> None:
     write_history(tmp_path, make_stopped_state(task), [task])
-    start = """set +u; job_warnings=yes bad=0 changes_left=0 deferred_changes=0; end() { receipt_lines 128; echo "$2"; exit; }"""
+    start = """set +u; call=apply bad=0 awaited_tasks=0 changes_left=0 deferred_changes=0; end() { receipt_lines 128; echo "$2"; exit; }"""
     lines = judge(tmp_path, f"{start}; {BACKUP}; finish", ["all 1", "storage pbs"])
-    assert ("jobs failed" in lines, "healthy" in lines[-1]) == (task == FAILED, task != FAILED)
+    assert ("jobs failed" in lines, "a fault remains" in lines[-1]) == (task == FAILED, task == FAILED)
 
 
 def test_a_missing_guest_is_a_warning_with_its_number(tmp_path: Path) -> None:

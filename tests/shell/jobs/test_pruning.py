@@ -343,6 +343,6 @@ def test_a_disabled_storage_fails_verify_if_a_job_needs_it_here_and_has_no_hook(
     shell.write("/etc/pve/storage.cfg", f"nfs: nas\n\t{storage}\n")
     shell.write("/etc/vzdump.conf", defaults)
     shell.mock("pvesm", "echo 'nas nfs disabled 0'")
-    output = run_step(shell, "expect_backup_storages nas", "call=verify job_warnings=''")
+    output = run_step(shell, "expect_backup_storages nas", "call=verify")
     assert ("id: storage.disabled_target" in output) == fails
     assert ("also: " in output) != fails

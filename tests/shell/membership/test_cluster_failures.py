@@ -210,5 +210,5 @@ def test_a_peer_needs_an_address_in_the_migration_network(shell: ShellRunner) ->
         printing("ssh_to", "2: eth1 inet 10.1.0.2/24"): Outcome(),
         succeeding("ssh_to"): Outcome(0, "", "health.migration_address"),
     }
-    setup = "call=verify job_warnings=''"
+    setup = "call=verify"
     assert_node_outcomes(shell, "expect_transfer_login pve2=10.0.0.2 10.1.0.0/24", table, setup=setup)

@@ -31,7 +31,7 @@ ssh_to() {
     echo "$2" >>"$T/logins"
     { echo "$PEER"; echo "$2" | sed "s|/corosync/authkey|/corosync/${1%%=*}|"; echo "$AFTER"; } | LC_PVE_TICKET=pvegen sh
 }
-PEER='' AFTER='' job_warnings=''
+PEER='' AFTER=''
 """
 CMAPCTL = '#!/bin/sh\ncase $1 in -m) cat "$T/stats" ;; *) cat "$T/nodelist" ;; esac\n'
 LINKS = {number: [f"10.{link}.0.{number}" for link in (0, 1)] for number in (1, 2, 3)}
@@ -295,5 +295,5 @@ def test_a_cluster_of_one_needs_quorum(member: Member) -> None:
 
 def test_a_disarmed_ha_is_reported_once_for_the_cluster(member: Member) -> None:
     member.write({"pve/ha/resources.cfg": "vm: 100\n", "pve/ha/manager_status": '{"disarm":{"mode":"freeze"}}'})
-    found = member.list_findings("job_warnings=''; subtest health; expect_working_ha")
+    found = member.list_findings("subtest health; expect_working_ha")
     assert found == [("shared", "health", "health.ha_disarmed")]

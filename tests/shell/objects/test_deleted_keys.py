@@ -74,7 +74,7 @@ class Cluster:
             want_rights() {{ true; }}
             check_backup_results() {{ true; }}
             differs() {{ shift 7; printf '%s\\t' RUN "$thing" "$change_marks" "$@"; echo; }}
-            state_dir={self.folder} digest=new call={call} phase=want job_warnings='' {variables}
+            state_dir={self.folder} digest=new call={call} phase=want {variables}
             set -u
             {"; ".join([*steps, "true"])}
             if [ "$call" = apply ]; then forget_undescribed_keys; fi"""

@@ -74,7 +74,10 @@ def test_a_dry_run_fits_on_a_screen(admin_host: MockSshWorkstation) -> None:
     [
         ("check", "Nothing to change. To verify the cluster: pvegen run verify"),
         ("apply", "Done. To verify the cluster: pvegen run verify"),
-        ("verify", "Cluster complete: every node of mypve ran the current build, and is as described and healthy."),
+        (
+            "verify",
+            "Cluster complete: every node of mypve ran the current build and is as described, and no fault was found.",
+        ),
     ],
 )
 def test_only_the_last_line_names_the_next_command(admin_host: MockSshWorkstation, call: str, last: str) -> None:

@@ -18,7 +18,7 @@ from pvegen.remote.secret_transfer import SecretTask
 pytestmark = pytest.mark.not_quick
 
 PENDING_REMOVAL = "point not ok - user/eve@pve # TODO by plan: remove"
-COMPLETE = "Cluster complete: every node of mypve ran the current build, and is as described and healthy."
+COMPLETE = "Cluster complete: every node of mypve ran the current build and is as described, and no fault was found."
 
 
 @pytest.fixture
@@ -76,20 +76,12 @@ def test_a_description_that_is_edited_during_the_question_is_not_called_complete
     assert user.type(f"apply {options}", edit_and_agree('# A comment.\n[[group]]\nname = "admins"\n')).status == 0
 
 
-@pytest.mark.parametrize(
-    ("nodes", "kind", "words"),
-    [
-        ("", "jobs", "jobs have failed, or described objects are disabled,"),
-        ("--node pve1", "jobs", "jobs have failed, or described objects are disabled,"),
-        ("", "health", "need attention"),
-    ],
-)
-def test_the_last_line_names_warned_faults_instead_of_calling_the_nodes_healthy(
-    user: User, nodes: str, kind: str, words: str
-) -> None:
-    user.set_result("pve1", "verify", 0, f"{kind} failed")
+@pytest.mark.parametrize("nodes", ["", "--node pve1"])
+def test_the_last_line_names_the_changes_and_the_fault(user: User, nodes: str) -> None:
+    user.set_result("pve1", "verify", 1, "id backup.last_run\npoint not ok - the job nightly has failed")
     result = user.type(f"apply --yes {nodes}")
-    assert result.status == 0 and f"{words} on: pve1." in result.lines[-1] and "healthy" not in result.lines[-1]
+    assert result.status == 4
+    assert result.lines[-1].startswith("The changes were made, but verify has failed on pve1: the job nightly has ")
 
 
 def test_verify_does_not_advise_apply_for_a_fault_of_a_disk(user: User) -> None:
@@ -226,7 +218,10 @@ def test_verify_has_one_status_each_for_done_left_and_failed(user: User) -> None
 
 
 def test_verify_of_some_nodes_never_calls_the_cluster_complete(user: User) -> None:
-    assert user.type("verify --node pve2")[:2] == (0, ["As described and healthy: pve2. Not verified: pve1, pve3."])
+    assert user.type("verify --node pve2")[:2] == (
+        0,
+        ["As described, and no fault was found: pve2. Not verified: pve1, pve3."],
+    )
 
 
 def test_a_description_with_errors_reaches_no_node(user: User) -> None:

@@ -49,7 +49,9 @@ ALL = [build_receipt(node) for node in BUILT.order]
 def test_three_healthy_nodes_are_a_complete_cluster() -> None:
     assert list_remark_codes(*ALL) == []
     text = text_report.format_summary_text(summarize_receipts(ALL, BUILT, NOW), BUILT)
-    assert text.endswith("Cluster complete: every node of trio ran the current build, and is as described and healthy.")
+    assert text.endswith(
+        "Cluster complete: every node of trio ran the current build and is as described, and no fault was found."
+    )
     assert re.search(r"^bridge +ok +ok +ok$", text, re.M)
 
 

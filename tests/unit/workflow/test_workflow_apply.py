@@ -87,7 +87,7 @@ def test_plans_are_checked_again_only_after_a_review(
         (PLANS / f"{name}.plan").write_bytes(build_plan(name, JOIN))
     type_answers(monkeypatch, *answers)
     assert apply(site, approval) == (COMPLETE, True)
-    assert site.pve1.list_script_runs() == [*runs, "verify --tap --job-warnings"]
+    assert site.pve1.list_script_runs() == [*runs, "verify --tap"]
     assert capsys.readouterr().out.endswith(f"\n\n{message('question')}\n") == bool(answers)
     assert sorted(path.name for path in Path("receipts/mypve").iterdir()) == [f"{name}.receipt" for name in NAMES]
 
@@ -393,7 +393,7 @@ def test_only_the_scripts_that_can_refuse_get_the_overrides(site: Site) -> None:
     assert site.pve1.list_script_runs() == [
         "plan pve1.plan --text --only time --take-back",
         "apply --text --only time --take-back --verify-follows --plan pve1.plan",
-        "verify --text --only time --job-warnings",
+        "verify --text --only time",
     ]
 
 
@@ -414,7 +414,8 @@ def test_a_warning_is_shown_once_for_all_nodes_and_not_again_after_the_plan(site
         (None, report_failure(tasks.OTHER_RELEASE), "left_upgrade", "", 4),
         (None, report_failure(tasks.PENDING_REBOOT), "left_reboot", "", 4),
         (None, report_failure("disks.healthy"), "left_repairs", "verify", 4),
-        ([], report_failure(), "left_unhealthy", "apply", 1),
+        ([], report_failure(), "left_faults", "apply", 4),
+        ([], report_failure("disks.healthy"), "left_faults", "verify", 4),
         (REMOVAL, report_failure(), "left_removals", "apply", 4),
         ([*report_task(), "secret user/a"], report_failure(), "left_secrets", "apply", 4),
         (report_task(), report_failure(), "left_tasks", "apply", 4),
@@ -426,7 +427,13 @@ def test_the_last_line_names_the_cause_of_an_incomplete_cluster(
     site.set_results("apply", ScriptResult(0, applied))
     site.set_results("verify", ScriptResult(1, verified))
     outcome = verify_nodes(site.deploy()) if applied is None else apply(site)[0]
-    text = message(key, cluster="mypve", nodes=BOTH, command=f"pvegen {command}")
+    text = message(
+        key,
+        cluster="mypve",
+        nodes=BOTH,
+        command=f"pvegen {command}",
+        faults=verified[1].removeprefix("point not ok - "),
+    )
     assert outcome == (site.deploy().advice.convert(text), status)
 
 
@@ -449,10 +456,10 @@ def test_an_offline_member_needs_an_apply_of_all_nodes_and_may_keep_old_access(s
 @pytest.mark.not_quick
 def test_a_changed_login_counts_against_other_nodes_unless_they_have_the_build(site: Site) -> None:
     site.set_results("apply", ScriptResult(0, ["point ok - changed: eve", "step accounts ok"]))
-    healthy = message("healthy_part", nodes=BOTH, others="pve3")
-    assert apply(site, only=NAMES[:2])[0] == (f"{run_message('absent', nodes='pve3')}\n{healthy}", 4)
+    passed = message("passed_part", nodes=BOTH, others="pve3")
+    assert apply(site, only=NAMES[:2])[0] == (f"{run_message('absent', nodes='pve3')}\n{passed}", 4)
     apply(site)
-    assert apply(site, only=NAMES[:2])[0] == (healthy, 0)
+    assert apply(site, only=NAMES[:2])[0] == (passed, 0)
 
 
 def test_nodes_without_a_complete_receipt_are_not_verified(site: Site) -> None:
@@ -464,15 +471,11 @@ def test_nodes_without_a_complete_receipt_are_not_verified(site: Site) -> None:
 
 
 def test_a_part_of_the_cluster_or_of_the_steps_is_never_called_complete(site: Site) -> None:
-    assert verify_nodes(site.deploy(only=["pve1"])) == (message("healthy_part", nodes="pve1", others="pve2, pve3"), 0)
-    text = message("healthy_step", step="time", nodes=BOTH, command="pvegen verify")
+    assert verify_nodes(site.deploy(only=["pve1"])) == (message("passed_part", nodes="pve1", others="pve2, pve3"), 0)
+    text = message("passed_step", step="time", nodes=BOTH, command="pvegen verify")
     assert verify_nodes(site.deploy(step="time", only=NAMES[:2])) == (text, 0)
     site.set_results("verify", ScriptResult(1, report_failure(step="time")))
     assert verify_nodes(site.deploy(step="time")).status == 4
-    site.set_results("verify", ScriptResult(0, ["jobs failed"]))
-    faults = load_receipt_messages()["warned_jobs"].format(nodes=BOTH)
-    text = message("part_with_faults", nodes=BOTH, faults=faults, others="pve3")
-    assert verify_nodes(site.deploy(only=NAMES[:2])) == (text, 0)
 
 
 def test_an_edit_during_the_run_is_not_called_applied(site: Site) -> None:

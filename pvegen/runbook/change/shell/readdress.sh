@@ -28,14 +28,14 @@ list_blockers_readdress() {
 }
 
 # do_readdress NODE OLD NEW script|manual: each command can be repeated. The record is completed last, so an
-# interrupted step stays due.
+# interrupted step stays due. A node script's status 2 means that its step has run, and has left a manual task.
 do_readdress() {
     exec 6<"$0"
     flock -w 5 6 || refuse 'The step is still running in another login.'
     trap '' HUP
     echo "A login to $2 will hang, and the step continues without it. Then log in to $3, and run: sh $0"
     [ "$4" = manual ] || change_node_network "$1" "$3" || return
-    run sh "$folder/$1.sh" apply --only names --text || return
+    run sh "$folder/$1.sh" apply --only names --text || [ "$?" = 2 ] || return
     announce_address "$1" "$3" && renew_certificate || return
     # pve-firewall detects the node's subnet only once (local_network in PVE::Firewall). A reload keeps the rules.
     ! systemctl is-active --quiet pve-firewall || run systemctl reload pve-firewall || return
@@ -51,7 +51,8 @@ do_readdress() {
 
 # change_node_network NODE NEW: without the variable, a node script refuses to replace a member's address.
 change_node_network() {
-    run env "PVEGEN_NEW_ADDRESS=$2" sh "$folder/$1.sh" apply --only bridge --text && return
+    run env "PVEGEN_NEW_ADDRESS=$2" sh "$folder/$1.sh" apply --only bridge --text
+    case $? in 0 | 2) return 0 ;; esac
     echo "Continue with: sh $0 $number. If you need one of the suggested options, first run:" >&2
     echo "  PVEGEN_NEW_ADDRESS=$2 sh $folder/$1.sh apply --only bridge OPTION" >&2
     if is_ha_disarmed; then
