@@ -51,7 +51,7 @@ def render_fleet(count: int) -> str:
     access = RemainingAccess([f"user/administrator-{number}@example.org" for number in range(12)], is_complete=False)
     kinds = [
         ClusterRow("", "complete", [("1a2b3c4", "current")], 3600, ["9.2.11"], RemainingAccess([], is_complete=True)),
-        ClusterRow("", "faults", [("1a2b3c4", "current")], 9e6, ["9.2.11"], RemainingAccess([], is_complete=True)),
+        ClusterRow("", "incomplete", [("1a2b3c4", "current")], 9e6, ["9.2.11"], RemainingAccess([], is_complete=True)),
         ClusterRow("", "incomplete", [("5d6e7f8", "older")], 9e7, ["8.4.1", "9.2.11"], access),
         ClusterRow("", "no_report"),
     ]

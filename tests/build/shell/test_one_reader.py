@@ -123,6 +123,7 @@ SOURCES = {
             FEEDS: """collections/sdn.pending.sh engine/main.runtime.sh engine/output/receipt.runtime.sh
                 engine/plans/plan-file.runtime.sh engine/remaining-access.runtime.sh""",
             "shows each step as it begins, which awk's input buffer would delay": "all_nodes/progress.sh",
+            "reads the points of receipts, which have no numbers": "console/prompts.runtime.sh",
             "tests whether it already has a note": "accounts/key-files.host.sh",
             "writes it": """watch/watch.report.sh qdevice_host.sh engine/exit.runtime.sh
                 engine/output/tap.runtime.sh""",

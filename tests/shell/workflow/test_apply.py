@@ -247,7 +247,7 @@ def test_only_names_the_node_on_which_the_step_fails_verify(user: User) -> None:
         user.set_result(node, "verify", 0, "part --only time")
     user.set_result("pve2", "verify", 1, "point not ok - wrong zone\nstep time failed")
     result = user.type("apply --yes --only time")
-    assert result.status == 1 and "verify has failed on: pve2. " in result.lines[-1]
+    assert result.status == 4 and "verify has failed on pve2: " in result.lines[-1]
 
 
 @pytest.mark.parametrize("options", ["", "-v"])
