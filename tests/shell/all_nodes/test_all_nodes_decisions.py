@@ -33,26 +33,17 @@ def test_a_usage_error_has_the_status_of_the_workstation(tmp_path: Path, words: 
 
 
 @pytest.mark.parametrize(
-    ("applied", "verified", "setup", "status"),
+    ("verified", "setup", "status"),
     [
-        ("ok", "status 0\nstep access ok", "", "0"),
-        ("ok", "status 0\nstep access ok", "undescribed_members=pve9", "4"),
-        ("ok", "status 0\nstep access waits", "", "4"),
-        ("waits", "status 1\nstep access failed", "", "4"),
-        ("ok", "status 1\nstep access failed", "", "1"),
-        ("ok", "status 1\nstep access failed", "call=verify", "4"),
-        ("ok", "status 1\nbail pmxcfs is down", "call=verify", "1"),
-        ("ok", "status 0", "rm pve2.receipt", "1"),
+        ("status 0\nstep access ok", "", "0"),
+        ("status 0\nstep access ok", "undescribed_members=pve9", "4"),
+        ("status 1\nstep access failed", "", "4"),
+        ("status 1\nbail pmxcfs is down", "call=verify", "1"),
+        ("status 0", "rm pve2.receipt", "1"),
     ],
 )
-def test_the_status_follows_from_the_receipts(
-    tmp_path: Path, applied: str, verified: str, setup: str, status: str
-) -> None:
-    files = {
-        "applied/pve1.receipt": f"call apply\nstep access {applied}\n",
-        "pve1.receipt": "call verify\nstatus 0\n",
-        "pve2.receipt": f"call verify\n{verified}\n",
-    }
+def test_the_status_follows_from_the_receipts(tmp_path: Path, verified: str, setup: str, status: str) -> None:
+    files = {"pve1.receipt": "call verify\nstatus 0\n", "pve2.receipt": f"call verify\n{verified}\n"}
     assert run(tmp_path, f"{setup}\nconclude_from_receipts", files).stdout.split()[0] == status
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from helpers.runtime_support import run_runtime
+from helpers.runtime_support import read_chapters, run_runtime
 
 
 @pytest.mark.parametrize(
@@ -55,6 +55,43 @@ def test_a_partial_run_speaks_only_for_its_steps(run: str, part: str) -> None:
 def test_an_apply_that_leaves_a_deleted_user_exits_with_2(part: str, status: int) -> None:
     line = finish_run(f"call=apply dropped_objects='access user/anna@pve' {part}")
     assert line.startswith(f"{status} ") and ("user/anna@pve" in line) == (status == 2)
+
+
+TASK = "leave_to_people condition task advice false"
+FAULT = "fail_or_warn jobs --fault backup.last_run 'the job has failed' '' advice"
+
+
+@pytest.mark.parametrize(
+    ("results", "status"),
+    [
+        (FAULT, 0),
+        (TASK, 2),
+        (f"is_part_of_ask=yes; {TASK}", 2),
+        (f"secret=x; {TASK}", 0),
+        (f"await_other_nodes {TASK}", 0),
+        (f"await_other_nodes {TASK}; {TASK}", 2),
+    ],
+)
+def test_the_status_of_apply_says_whether_it_has_left_work_undone(results: str, status: int) -> None:
+    assert finish_run(f"call=apply quiet=yes; {results}").startswith(f"{status} ")
+
+
+@pytest.mark.parametrize("task", ["true", TASK])
+def test_the_last_line_of_apply_names_the_changes_and_the_fault(task: str) -> None:
+    line = finish_run(f"call=apply quiet=yes changes=3; {FAULT}; {task}")
+    assert "The changes were made, but a fault remains: the job has failed. Changes: 3." in line
+
+
+@pytest.mark.parametrize(
+    ("kind", "members", "status"), [("rbd", "pve1", 0), ("nfs", "pve1", 2), ("rbd", "pve1 pve2", 2)]
+)
+def test_only_a_ceph_storage_may_wait_for_a_join(kind: str, members: str, status: int) -> None:
+    setup = f"""{read_chapters("cluster")}
+        call=apply phase=want quiet=yes step_names=ceph other_nodes=pve2=10.0.0.2
+        look_member() {{ member_nodes='{members}'; }}
+        read_storages() {{ echo data {kind} 1 1 -; }}
+        await_ceph_storage data {TASK}"""
+    assert finish_run(setup).startswith(f"{status} ")
 
 
 @pytest.mark.not_quick

@@ -21,7 +21,7 @@ def test_storages_and_rules_are_tested_unless_verify_would_repeat_it(
     commands = f"""
         storages_are_active() {{ echo storages; }}
         report_loaded_rules() {{ echo rules; exit; }}
-        expect_usable_storage() {{ :; }}
+        await_ceph_storage() {{ :; }}
         read_call {arguments}
         node=pve1 maker=pve1 phase=want changes_of_earlier_steps=3 changes={changes} step_names='{steps}'
         expect_storages data

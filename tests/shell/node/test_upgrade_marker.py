@@ -81,10 +81,10 @@ def test_a_lock_pauses_the_watch_for_a_day(functions: str, tmp_path: Path, hours
 
 
 @pytest.mark.parametrize(
-    ("call", "summary"), [("apply", "Manual tasks: 1"), ("check", "wait for it: 1"), ("verify", "wait for it: 1")]
+    ("call", "summary"), [("apply", "Manual tasks: 1"), ("check", "wait for it: 1"), ("verify", "tasks are left: 1")]
 )
 def test_a_removal_waits_and_is_not_called_done(functions: str, tmp_path: Path, call: str, summary: str) -> None:
-    code = f"""call={call} step=exclusive
+    code = f"""call={call} step=exclusive awaited_tasks=0
         is_cluster_state_unknown() {{ false; }}; find_removals() {{ removals=some; }}
         for_each_removal() {{ removal_name=role/Old; "$1"; }}; remove_planned_objects() {{ echo removed; }}
         subtest exclusive; want_exclusive; subtest_end; finish"""
@@ -99,6 +99,6 @@ def test_the_watch_keeps_the_findings_of_a_deferred_step(functions: str, tmp_pat
         for state, step in (("told", "access"), ("accepted", "access"), ("told", "time"))
     ]
     write_files(tmp_path, {"found": "\n".join([*findings, ""])})
-    code = "{ cat /etc/pve/found; subtest access; defer_for_upgrade role/A; subtest_end; out 1..1; show; } | parse_findings"
+    code = "{ cat /etc/pve/found; watching=yes; subtest access; defer_for_upgrade role/A; subtest_end; out 1..1; show; } | parse_findings"
     assert sorted(run_shell(functions, tmp_path, code, {MARKER: 0}).splitlines()) == sorted(findings[:2])
     assert run_shell(functions, tmp_path, code, {MARKER: 0}, "9.0.3 9.0.3") == ""

@@ -18,6 +18,7 @@ MOCKS = """
     stop_without_quorum() { true; }
     is_cluster_state_unknown() { false; }
     is_made_here() { [ "$call" = verify ] || [ -n "$makes" ] || ! echo skipped; }
+    await_ceph_storage() { "$2"; }
     same() { echo same; }
     failed() { echo "${2%%|*}"; }
     leave_to_people() { echo "task ${2%%|*}"; }
