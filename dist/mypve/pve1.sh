@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6e4ebf9151ba09d4083483a68a97ef5049d573fd11655717dcef721d070d4386'
+digest='c47829b726c4058be379174e39b7e3dc6ff0353e943382956c97bb1db5b926be'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -8,7 +8,7 @@ digest='6e4ebf9151ba09d4083483a68a97ef5049d573fd11655717dcef721d070d4386'
 #   check        show what would change, without changing it (the default)
 #   plan         FILE: like check, and save the changes for review
 #   apply        make the changes; safe to repeat and to interrupt
-#   verify       test that the node is as described and healthy
+#   verify       test that the node is as described, and look for faults
 #   confirm      keep the new network or firewall that is being tested
 #   rollback     go back to before the node's first apply; --yes skips its
 #                question
@@ -945,7 +945,7 @@ carries_dead_corosync_link() {
 # That node is the $maker. $makes is "yes" if this run applies the step; other runs only compare. $described collects
 # the names of the step's objects. The current object is $thing, and $thing_lacks is its diff. After change_thing,
 # $thing_ran is the command as text, and $thing_had the diff before it.
-# CHAPTER cluster 42f01c9e038343097f5696bb7b29f5eb616254baeae39cc02e32185878aed6c2
+# CHAPTER cluster 7d0880ac49511340cc006dd9f9cf765a095e7f9e2791017a542ea1a74f296a57
 
 built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
 built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
@@ -1000,6 +1000,19 @@ have_all_nodes_joined() {
     done
 }
 
+# await_ceph_storage ID COMMAND...: runs a command that may report a task about this storage. A storage on the cluster's
+# own Ceph may need the services of the nodes that have yet to join.
+await_ceph_storage() {
+    awaited_storage=$1
+    shift
+    if is_applying && is_word ceph "$step_names" && ! have_all_nodes_joined; then
+        case $(read_storages | awk -v id="$awaited_storage" '$1 == id { print $2 }') in
+            '' | cephfs | rbd) set -- await_other_nodes "$@" ;;
+        esac
+    fi
+    "$@"
+}
+
 # is_step_deferred: returns whether this step's differences wait for the end of an upgrade. The old description would
 # undo the preparations, and the new one needs the new release on all nodes. --only overrides this.
 is_step_deferred() {
@@ -1007,11 +1020,11 @@ is_step_deferred() {
 }
 
 # defer_for_upgrade OBJECT: skips a difference while an upgrade is under way, and fails at any other time. apply
-# reports it as a remaining task.
+# and verify report it as a remaining task, except in a scheduled check.
 defer_for_upgrade() {
     is_step_deferred || return 1
-    if [ "$call" = apply ]; then
-        point 'not ok' "$1" 'TODO by hand: finish the upgrade, then run apply again'
+    if [ "$call" != check ] && [ -z "${watching:-}" ]; then
+        report_task --fault "upgrade.deferred|thing=$1" "$1" 'TODO by hand: finish the upgrade, then run apply again'
     else
         point ok "$1" 'SKIP an upgrade is under way; the first apply after it handles this difference'
         deferred_changes=$((deferred_changes + 1))
@@ -3466,9 +3479,9 @@ list_degraded_arrays() {
 
 # ---------------------------------------------------------------------------
 # Failed backup and replication jobs. Only their next run can fix them, so they never hold up a change.
-# CHAPTER job-failures 929d08e7a5861511e4bcbdfef4e5ce1c28fd925c62700eb8eff574856b6c3e11
+# CHAPTER job-failures 2c713c59846d06a2679a92b03cccd8451573877226da6de2f5bd94d662609661
 
-# report_job_failure --fault ID TEXT ERROR ADVICE: fails verify. With --job-warnings, and in other runs, it only warns.
+# report_job_failure --fault ID TEXT ERROR ADVICE: fails verify, and only warns in other runs.
 report_job_failure() {
     fail_or_warn jobs "$@"
 }
@@ -4825,7 +4838,7 @@ print_object_values() {
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 9aa5306d345a219c7b4dc897d30d707c8408ed85c78d1d02328e7570b730ffde
+# CHAPTER orphaned-guests 4711fbc9fb36b8cd511861fd9f04fd10588bab9e3afabc3c66cf75b343133698
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -4847,6 +4860,7 @@ report_orphaned_guests() {
 # advise_on_orphan FILE OWNER --fault ID TEXT: reports the next task for the guest of a former node. If that node is a
 # member again, only it reports the guest, because it knows the state of its storages.
 advise_on_orphan() {
+    awaits_owner=''
     if [ "$2" = "$node" ]; then
         # shellcheck disable=SC2046 # IDs have no blanks
         read_storage_states $(read_storages | cut -d ' ' -f 1)
@@ -4855,13 +4869,15 @@ advise_on_orphan() {
         return 0
     else
         case " $other_nodes" in
-            *" $2="*) orphan_task="let $2 join the cluster; verify then shows how to move the guest back" ;;
+            *" $2="*) awaits_owner=yes orphan_task="let $2 join the cluster; verify then shows how to move the guest back" ;;
             *) orphan_task=$(print_orphan_move "$1" "${member_nodes%% *}") ;;
         esac
     fi
     shift 2
     if [ "$call" = verify ] && [ -z "$member_nodes" ]; then
         failed "$@" help "$orphan_task"
+    elif [ -n "$awaits_owner" ]; then
+        await_other_nodes report_task "$@" "TODO by hand: $orphan_task"
     else
         report_task "$@" "TODO by hand: $orphan_task"
     fi
@@ -7874,7 +7890,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet c457960f7cd29d53ff33352c4cc1dac2ce2cde93f3cbf1aa81768a729c035e73
+# RUNTIME 0.17.0 etcnet d90ed82d64b8d9d64c48cf8b6d1c9d8daa72dd34c1b7696a0562431348c55441
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -10032,7 +10048,7 @@ forget_answers() {
 # call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' argument_count=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
+    overwrite='' take_back='' new_cluster='' asks='' activate=now confirm=proof confirm_within=180
     verify_follows='' medium_dir='' is_confirmed=''
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
@@ -10047,7 +10063,6 @@ read_call() {
             --text) text=all ;;
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
-            --job-warnings) job_warnings=yes ;;
             --verify-follows) verify_follows=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
@@ -10110,8 +10125,8 @@ set_repeated_options() {
 # do_options_fit_command: fails if an option has no effect on the command. check and verify accept those of apply.
 do_options_fit_command() {
     if [ -n "$is_confirmed" ] && [ "$call" != rollback ]; then return 1; fi
-    case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
-        check | apply | verify | plan | 'check --plan' | 'apply --plan' | 'verify --job-warnings') ;;
+    case $call${plan_from:+ --plan} in
+        check | apply | verify | plan | 'check --plan' | 'apply --plan') ;;
         *--plan) false ;;
         rollback) [ "$activate" = now ] && [ -z "$from$overwrite$take_back$receipt_file$medium_dir" ] ;;
         secret) [ -z "$only$from$overwrite$take_back$medium_dir" ] ;;
@@ -10581,12 +10596,12 @@ decode_escapes() {
 
 # --- The end of a run: finished, refused, stopped part way or interrupted
 #
-# The exit status is 0 for success, 1 for a failure, 2 if changes or access remain, and 78 for a refusal. The counters:
+# The exit status is 0 for success, 1 for a failure, 2 if work or access remains, and 78 for a refusal. The counters:
 #   $bad             failures                      $changes_left      manual tasks
 #   $changes         changes, made or pending      $others_changes    changes that another node's script makes
-#                                                  $deferred_changes  changes that wait for the end of an upgrade
+#   $awaited_tasks   tasks that await other nodes  $deferred_changes  changes that wait for the end of an upgrade
 
-# finish: prints the summary and exits, after all steps have run.
+# finish: prints the verdict and exits, after all steps have run.
 finish() {
     end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end_with_failures ''; fi
@@ -10610,19 +10625,31 @@ conclude_check() {
     conclude 0 'Nothing to do: the node is as described.' 'Nothing to do there.'
 }
 
-# conclude_apply: $then_join is a further sentence if other nodes have yet to join.
+# conclude_apply: the status says only whether the run has done its work, which for "secret" is that secret.
 conclude_apply() {
-    if [ -n "${is_part_of_ask:-}" ]; then end 0 "Changes made: $changes."; fi
-    if [ "$changes_left" = 0 ]; then conclude 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}"; fi
-    conclude 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+    work_status=0
+    if [ "$changes_left" != "$awaited_tasks" ] && [ -z "${secret:-}" ]; then work_status=2; fi
+    if [ -n "${is_part_of_ask:-}" ]; then end "$work_status" "Changes made: $changes."; fi
+    conclude "$work_status" "$(describe_applied)"
 }
 
-# conclude_verify: manual tasks and warnings do not fail the run.
+# describe_applied: prints what an apply has done, and what is left. $then_join is a further sentence if other nodes
+# have yet to join.
+describe_applied() {
+    if [ -n "${first_warned_fault:-}" ]; then printf '%s ' "The changes were made, but a fault remains: $first_warned_fault."; fi
+    if [ "$changes_left" != 0 ]; then
+        printf '%s\n' "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+    elif [ -n "${first_warned_fault:-}" ]; then
+        printf '%s\n' "Changes: $changes. Follow the warnings above, then run: sh $again verify${then_join:-}"
+    else
+        printf '%s\n' "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}"
+    fi
+}
+
+# conclude_verify: the status 0 means that nothing is left to do, and that no fault was found.
 conclude_verify() {
-    if [ "$changes_left" != 0 ]; then conclude 0 "No check has failed, but manual tasks are left: $changes_left."; fi
-    if has_warned_of health; then conclude 0 'The node is as described, but has faults that need repair; see the warnings above.' 'No check has failed there, but see the warnings above.'; fi
-    if has_warned_of jobs; then conclude 0 'The node is as described, but jobs have failed, or described objects are disabled.' 'No check has failed there, but see the warnings above.'; fi
-    conclude 0 'The node is as described and healthy.' 'No check has failed there.'
+    if [ "$changes_left" != 0 ]; then conclude 1 "Manual tasks are left: $changes_left; see above."; fi
+    conclude 0 'The node is as described, and no fault was found.' 'No check has failed there.'
 }
 
 # conclude STATUS TEXT [PART-TEXT]: ends a run without failures, and says what its result does not cover. After --only
@@ -10941,6 +10968,7 @@ main() {
     if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
     phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
     receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0 deferred_changes=0
+    awaited_tasks=0
     is_planning='' planned_changes='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
     forget_answers
@@ -11495,27 +11523,24 @@ failed() {
 }
 
 # fail_or_warn jobs|health --fault ID TEXT FOUND ADVICE: reports a fault that no apply can fix, and that therefore holds
-# up no change. It fails verify. With --job-warnings, and in other runs, it is a warning.
+# up no change. It fails verify, and is a warning in other runs.
 fail_or_warn() {
-    if [ "$call" = verify ] && [ -z "$job_warnings" ]; then
+    if [ "$call" = verify ]; then
         failed "$2" "$3" "$4" found "$5" help "$6"
-    else
-        if ! has_warned_of "$1"; then warned_kinds="${warned_kinds:-} $1"; fi
-        note_warning "$4. $6"
+        return
     fi
+    if ! is_word "$1" "${warned_kinds:-}"; then warned_kinds="${warned_kinds:-} $1"; fi
+    first_warned_fault=${first_warned_fault:-$4}
+    if [ -z "${verify_follows:-}" ]; then note_warning "$4. $6"; fi
 }
 
-# has_warned_of jobs|health: returns whether fail_or_warn has given a warning of this kind.
-has_warned_of() {
-    is_word "$1" "${warned_kinds:-}"
-}
-
-# print_warned_kinds: prints "KIND failed" for each of those kinds, for the receipt.
+# print_warned_kinds: prints "KIND failed" for each kind of fault that fail_or_warn has warned of, for the receipt.
 print_warned_kinds() {
     for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
 }
 
 # report_task --fault ID TEXT DIRECTIVE: reports a task for the administrator, with the ID that "failed" would give it.
+# A task fails verify too.
 report_task() {
     note "id: $2"
     point 'not ok' "$3" "$4"
@@ -12773,21 +12798,25 @@ end_if_access_remains() {
     access_names=$(printf '%s\n' "$access_names" | join_access_names)
     access_sentence="Access remains on $node for: $access_names."
     if [ "$bad" -gt 0 ]; then end_with_failures "$access_sentence "; fi
+    if [ "$call" = verify ] && [ "$changes_left" != 0 ]; then
+        end 1 "$access_sentence ""Manual tasks are left: $changes_left; see above."
+    fi
     if [ -n "${is_part_of_ask:-}" ]; then end 2 "$access_sentence"; fi
+    if [ "$call" = verify ]; then end 2 "$access_sentence "'Remove that access, or add it to except in [exclusive].'; fi
     case $tap in
         *'# TODO by plan'*) end 2 "$access_sentence ""Changes: $changes. To review and make the removals: sh $again apply --ask" ;;
     esac
     if [ "$changes_left" = 0 ]; then end 2 "$access_sentence ""Changes: $changes. Remove that access manually, or add it to except in [exclusive]."; fi
-    end 2 "$access_sentence ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+    end 2 "$access_sentence $(describe_applied)"
 }
 
-# list_remaining_access: prints the marked names. An apply with the steps for Proxmox VE's users adds the deleted ones.
+# list_remaining_access: prints the marked names. A run with the steps for Proxmox VE's users adds the deleted ones.
 list_remaining_access() {
     case $tap in *"# access: "*)
         printf '%s' "$tap" | awk "$awk_tap"'TapKind == "note" && sub(/^access: /, "", TapText) { print TapText }'
         ;;
     esac
-    if [ "$call" != apply ] || [ -n "${secret:-}" ]; then return 0; fi
+    if [ -n "${secret:-}" ] || is_superseded_verify; then return 0; fi
     if [ -z "$only$from" ] || comes_to access || comes_to exclusive; then list_deleted_access; fi
 }
 
@@ -12946,6 +12975,14 @@ leave_to_people() {
         *) failed --fault "$fault_id" "$fault_text" ;;
     esac
     detail_failure found "$actual" help "$task_advice"
+}
+
+# await_other_nodes COMMAND...: runs a command whose tasks only wait for other nodes to join, or to run their scripts.
+# They are no work that this apply has left undone.
+await_other_nodes() {
+    earlier_tasks=$changes_left
+    "$@"
+    awaited_tasks=$((awaited_tasks + changes_left - earlier_tasks))
 }
 
 # request_secret NAME --fault ID TEXT CONDITION TASK ADVICE COMMAND...: reports a manual task that "secret NAME"
@@ -14818,7 +14855,7 @@ convert_old_index() {
 
 # --- "apply --ask": a whole change at the console. It runs the commands plan, apply --plan, secret and verify
 #
-# Each is a new process of this script. The exit status 2 means that changes or access remain, and 78 a refusal.
+# Each is a new process of this script. The exit status 2 means that work or access remains, and 78 a refusal.
 
 # apply_interactively WORD...: plans, asks, applies, offers the missing secrets, verifies, and exits. The words are the
 # command line.
@@ -14831,7 +14868,7 @@ apply_interactively() {
     trap 'exit 129' HUP
     trap 'end_ask_early 130' INT
     trap 'end_ask_early 143' TERM
-    has_changed_node='' offered_secrets='' reviewed_plan='' apply_status=0
+    has_changed_node='' offered_secrets='' reviewed_plan=''
     apply_receipt=${receipt_file:-/var/log/pvegen/$cluster.apply.receipt}
     # A join can bring objects to remove, a secret can release other changes, and a removal can wait for another.
     for ask_round in 1 2 3; do
@@ -14902,7 +14939,7 @@ end_declined() {
     end_call 2 'Nothing was changed, because the answer was not yes.'
 }
 
-# apply_asked_plan: applies $asked_plan, and exits unless that finishes. Status 2 means that access remains.
+# apply_asked_plan: applies $asked_plan, and exits unless that finishes. Status 2 means that work is left.
 apply_asked_plan() {
     printf '\n'
     run_with_output_options run_with_apply_options apply --plan "$asked_plan" --verify-follows
@@ -14955,9 +14992,8 @@ set_prompted_secret() {
 verify_and_end_ask() {
     if is_join_member; then close_after_last_join; fi
     printf '\n'
-    run_with_output_options run_own_command verify --job-warnings ${only:+--only "$only"} ${from:+--from "$from"}
+    run_with_output_options run_own_command verify ${only:+--only "$only"} ${from:+--from "$from"}
     ask_status=$?
-    if [ "$ask_status" = 0 ]; then ask_status=$apply_status; fi
     if is_join_member; then prepare_for_joins || ask_status=1; fi
     verify_receipt=${receipt_file:-/var/log/pvegen/$cluster.verify.receipt}
     if [ -f "$verify_receipt" ]; then print_wrapped '' "Carry this receipt back: $verify_receipt"; fi
@@ -14965,7 +15001,12 @@ verify_and_end_ask() {
     if [ -n "$remaining_names" ]; then
         print_wrapped "Access remains on $node for: $remaining_names."
     elif [ "$ask_status" != 0 ]; then
-        print_wrapped 'The node is not complete; see above.'
+        ask_findings=$(summarize_findings "$verify_receipt" 2>/dev/null)
+        if [ -n "$ask_findings" ]; then
+            print_wrapped "The changes were made, but the node is not complete: $ask_findings."
+        else
+            print_wrapped 'The node is not complete; see above.'
+        fi
         end_ask_early "$ask_status"
     fi
     exit "$ask_status"
@@ -14989,6 +15030,15 @@ end_ask_early() {
 # list_missing_secrets RECEIPT...: prints the name of each secret that the receipts request, once.
 list_missing_secrets() {
     awk '$1 == "secret" && !seen[$2]++ { print $2 }' "$@" </dev/null
+}
+
+# summarize_findings RECEIPT...: prints the first failure or task in the receipts, and the number of the other ones.
+summarize_findings() {
+    awk '
+        !sub(/^point not ok - /, "") { next }
+        { sub(/ # TODO( by (hand|plan):)?/, ":"); gsub(/\\#/, "#"); sub(/[.]$/, "") }
+        !seen[$0]++ && !count++ { first = $0 }
+        END { if (count) print first (count > 1 ? " (and " count - 1 " more)" : "") }' "$@" </dev/null
 }
 
 # get_secret_scope NAME: prints whether the secret is stored once for the "cluster", with one value on all "nodes" that
@@ -24630,7 +24680,7 @@ has_unapplied_sdn_files() {
 }
 
 # find_dropped_objects: sets $dropped_objects to the verdicts "access NAME" and "stays NAME", for the output, the plan
-# and the receipt. They are no results of a step, so they do not change the exit status.
+# and the receipt. They are no results of a step.
 find_dropped_objects() {
     dropped_objects='' dropped_verdicts=''
     # A node that has missed a change would take the objects of the newer build for deleted ones.

@@ -6,7 +6,7 @@
 #   plan              the same, and save the plans in the report
 #   apply             show the plans, ask, apply them in order, and verify;
 #                     it creates the cluster, and joins new nodes
-#   verify            test that the nodes are as described and healthy
+#   verify            test that the nodes are as described, and look for faults
 #   update [DIR]      copy the scripts to /root, and show the next step of a
 #                     rolling update; DIR has the APT source files of a medium
 #   update --all      update and reboot all nodes in turn, from DIR or from a
@@ -3010,6 +3010,7 @@ release_medium() {
 # --- The command verify, and the last lines of a run
 # The verdict comes from these lines of the receipts: "call COMMAND", "status EXIT-STATUS", "bail ..." (the script
 # stopped early), "step NAME failed", "step NAME waits" (a task is left), and "access NAME" (removed, but can log in).
+# A node's status 2 means that only such access remains, which "finish" reports.
 # The run ends with 0 (done), 1 (failed) or 4 (something is left to do).
 
 # shellcheck disable=SC2016 # awk text
@@ -3022,7 +3023,6 @@ BEGIN { ClockTolerance = 5000 } # milliseconds
 
 $1 == "node" { Node = Nodes[++NodeCount] = $2 }
 $1 == "pve" && NF > 1 { add_value("pve version", $2) }
-$1 == "part" && NF > 1 { IsPartial[Node] = 1 }
 $1 == "steps" { PlannedSteps[Node] = $0 }
 $1 == "step" { HasResult[Node, $2] = 1 }
 $1 == "began" { Began[Node] = $2 }
@@ -3076,7 +3076,7 @@ function judge_member(name, is_online) {
 function judge_node(node,    i, other) {
     if (ValueCount[node] > 1) print node " resolves to different addresses: " format_values(node)
     if (Ended[node] + 0 < Began[node] + 0) print "The clock of " node " was set back while its script ran."
-    if (!(node in IsPartial)) judge_steps(node)
+    judge_steps(node)
     if (!(node in IsInCluster)) return
     # A node'\''s list may lack the members that have joined since its script ran.
     for (i = 1; i <= NodeCount; i++) {
@@ -3104,27 +3104,28 @@ verify_nodes() {
 }
 
 verify_node() {
-    job_warnings=''
-    if [ "$call" = apply ]; then job_warnings=--job-warnings; fi
-    follow_script "$1" verify $job_warnings
+    follow_script "$1" verify
     fetch_receipt "$1" verify
     if is_word "$1" "$applied_nodes"; then cat "$results/applied/$1.warnings" >>"$results/$1.output"; fi
 }
 
+# conclude_from_receipts: ends the run with the verdict, which does not depend on the command that has verified.
 conclude_from_receipts() {
     verified_nodes=$(list_nodes_with_line "$selected_nodes" -x -e 'call verify')
     verified_nodes=$(drop_words "$verified_nodes" "$(list_nodes_with_line "$selected_nodes" -e '^bail ')")
     unverified_nodes=$(drop_words "$selected_nodes" "$verified_nodes")
     if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
     age_notice=$(describe_older_build)
-    failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
+    failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^02]|step .* (waits|failed)$)')
     if [ -z "$failed_nodes" ]; then
-        need_agreeing_receipts
+        if [ -z "$only" ]; then need_agreeing_receipts; fi
         conclude 0 "$(describe_success)" ${age_notice:+"$age_notice"}
     fi
     next_step=${age_notice:-$(advise_next_apply)}
-    if [ "$call" = apply ] && has_unforeseen_failure; then
-        conclude 1 "The changes were applied, but checks fail on: $(join_words "$failed_nodes")." "$next_step"
+    if [ "$call" = apply ]; then
+        verify_findings=$(with_results receipt "$failed_nodes" summarize_findings)
+        conclude 4 "The changes were made, but something is left to do on $(join_words "$failed_nodes"): ${verify_findings:-see above}." \
+            "$next_step"
     fi
     conclude 4 "Something is left to do on: $(join_words "$failed_nodes")." "$next_step"
 }
@@ -3156,28 +3157,13 @@ describe_older_build() {
     echo "  $(format_command 'apply --take-back')"
 }
 
-# has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any
-# step may fail while a member is offline, or while the first node has another build.
-has_unforeseen_failure() {
-    if [ -n "$(list_member_nodes offline)" ]; then return 1; fi
-    if with_results receipt "$selected_nodes" grep -q -x -E -e 'id build[.](other|unrecorded)'; then return 1; fi
-    awk '
-        $1 == "call" { call = $2 }
-        $1 == "step" && call == "apply" && $3 == "waits" { has_task[$2] }
-        $1 == "step" && call == "verify" && $3 == "failed" && !($2 in has_task) { is_unforeseen = 1 }
-        END { exit !is_unforeseen }' "$results"/applied/*.receipt "$results"/*.receipt
-}
-
 describe_success() {
-    faulty_nodes=$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')
     if [ -n "$only" ]; then
         echo "The step $only is as described on: $(join_words "$selected_nodes"). No other step was checked."
     elif [ -n "$(list_nodes_with_line "$selected_nodes" -e '^access ')" ]; then
         echo "Not complete, although the checks pass on: $(join_words "$selected_nodes")."
-    elif [ -n "$faulty_nodes" ]; then
-        echo "As described, but with faults that need repair: $(join_words "$faulty_nodes"). See above."
     else
-        echo "As described and healthy: $(join_words "$selected_nodes")."
+        echo "As described, and no fault was found: $(join_words "$selected_nodes")."
     fi
     unchecked_nodes=$(drop_words "$described_members" "$selected_nodes")
     if [ -z "$unchecked_nodes" ]; then return 0; fi
@@ -3593,7 +3579,7 @@ has_status() {
     is_word "$(cat "$results/$1.status" 2>/dev/null)" "$2"
 }
 
-# has_finished NODE: 2 means that changes are pending, or that access remains.
+# has_finished NODE: 2 means that work is left, or that access remains.
 has_finished() {
     has_status "$1" '0 2'
 }
@@ -3684,13 +3670,14 @@ FNR == 1 {
     end_finding()
     Node = get_stem(FILENAME)
     HasFailure = 0
+    split("", IsFailure)
 }
 TapKind == "key" { DetailLines = 0 }
 TapKind == "detail" && Finding != "" { add_detail() }
 /^      / { next }
 { end_finding() }
 TapKind == "point" && !TapIsOk { begin_result() }
-TapKind == "note" && IsWarning && sub(/^also: /, "", TapText) { Finding = "WARNING " TapText }
+TapKind == "note" && IsWarning && sub(/^also: /, "", TapText) && !repeats_failure(TapText) { Finding = "WARNING " TapText }
 { IsWarning = TapKind == "note" && TapText == "warning" }
 TapKind == "bail" && !HasFailure { Finding = "FAILED " TapText }
 # Usage errors, and the errors of ssh and of the shell, are no TAP.
@@ -3707,8 +3694,14 @@ function begin_result() {
     if (TapDirective == "TODO") Finding = "TO DO " TapText ": " TapReason
     else {
         Finding = "FAILED " TapText
-        HasFailure = 1
+        HasFailure = IsFailure[TapText] = 1
     }
+}
+
+# The warnings of apply follow the output of verify, which fails on the same faults.
+function repeats_failure(warning,    failure) {
+    for (failure in IsFailure) if (index(warning, failure ". ") == 1) return 1
+    return 0
 }
 
 function add_detail() {
@@ -4423,6 +4416,15 @@ is_plan_covered() {
 # list_missing_secrets RECEIPT...: prints the name of each secret that the receipts request, once.
 list_missing_secrets() {
     awk '$1 == "secret" && !seen[$2]++ { print $2 }' "$@" </dev/null
+}
+
+# summarize_findings RECEIPT...: prints the first failure or task in the receipts, and the number of the other ones.
+summarize_findings() {
+    awk '
+        !sub(/^point not ok - /, "") { next }
+        { sub(/ # TODO( by (hand|plan):)?/, ":"); gsub(/\\#/, "#"); sub(/[.]$/, "") }
+        !seen[$0]++ && !count++ { first = $0 }
+        END { if (count) print first (count > 1 ? " (and " count - 1 " more)" : "") }' "$@" </dev/null
 }
 
 # get_secret_scope NAME: prints whether the secret is stored once for the "cluster", with one value on all "nodes" that

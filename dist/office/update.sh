@@ -2764,7 +2764,9 @@ list_verify_failures() {
             print TapStep ": " TapText (TapId == "" ? "" : "\t" prefix TapId)
             count++
         }
-        END { if (!count) print "verify: " $0 }'
+        # A complete run without failures has found only tasks or remaining access, which hold up no update.
+        TapKind == "plan" { is_complete = 1 }
+        END { if (!count && !is_complete) print "verify: " $0 }'
 }
 
 # list_earlier_failures: prints the failures that this update has not caused. They are determined once, at its start.

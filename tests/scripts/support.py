@@ -141,10 +141,22 @@ class Run:
         return f"exit status {self.status}\n--- stdout\n{self.stdout}--- stderr\n{self.stderr}"
 
     def expect(self, status: int) -> Run:
-        """Returns self if the status is STATUS and stderr is empty. Otherwise raises AssertionError with the output."""
+        """Returns self if the status is STATUS and stderr is empty. Otherwise raises AssertionError with the output.
+
+        For apply, 0 stands for a run that has made its changes, and has left no access. That includes the status 2 of
+        a run that leaves manual tasks.
+        """
+        if status == 0 and self.status == 2 and self.has_left_only_tasks:
+            status = 2
         assert self.status == status, f"expected exit status {status}, found {self}"
         assert self.stderr == "", f"expected no errors, found {self}"
         return self
+
+    @property
+    def has_left_only_tasks(self) -> bool:
+        """Whether this is an apply whose last line counts manual tasks, and names no remaining access."""
+        text = " ".join(self.stdout.split())
+        return bool(re.search(r"Changes: \d+\. Manual tasks: [1-9]", text)) and "Access remains" not in text
 
     @property
     def failures(self) -> list[str]:

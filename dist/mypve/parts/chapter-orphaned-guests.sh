@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 9aa5306d345a219c7b4dc897d30d707c8408ed85c78d1d02328e7570b730ffde
+# CHAPTER orphaned-guests 4711fbc9fb36b8cd511861fd9f04fd10588bab9e3afabc3c66cf75b343133698
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -23,6 +23,7 @@ report_orphaned_guests() {
 # advise_on_orphan FILE OWNER --fault ID TEXT: reports the next task for the guest of a former node. If that node is a
 # member again, only it reports the guest, because it knows the state of its storages.
 advise_on_orphan() {
+    awaits_owner=''
     if [ "$2" = "$node" ]; then
         # shellcheck disable=SC2046 # IDs have no blanks
         read_storage_states $(read_storages | cut -d ' ' -f 1)
@@ -31,13 +32,15 @@ advise_on_orphan() {
         return 0
     else
         case " $other_nodes" in
-            *" $2="*) orphan_task="let $2 join the cluster; verify then shows how to move the guest back" ;;
+            *" $2="*) awaits_owner=yes orphan_task="let $2 join the cluster; verify then shows how to move the guest back" ;;
             *) orphan_task=$(print_orphan_move "$1" "${member_nodes%% *}") ;;
         esac
     fi
     shift 2
     if [ "$call" = verify ] && [ -z "$member_nodes" ]; then
         failed "$@" help "$orphan_task"
+    elif [ -n "$awaits_owner" ]; then
+        await_other_nodes report_task "$@" "TODO by hand: $orphan_task"
     else
         report_task "$@" "TODO by hand: $orphan_task"
     fi

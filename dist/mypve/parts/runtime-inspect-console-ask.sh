@@ -1,6 +1,6 @@
 # --- "apply --ask": a whole change at the console. It runs the commands plan, apply --plan, secret and verify
 #
-# Each is a new process of this script. The exit status 2 means that changes or access remain, and 78 a refusal.
+# Each is a new process of this script. The exit status 2 means that work or access remains, and 78 a refusal.
 
 # apply_interactively WORD...: plans, asks, applies, offers the missing secrets, verifies, and exits. The words are the
 # command line.
@@ -13,7 +13,7 @@ apply_interactively() {
     trap 'exit 129' HUP
     trap 'end_ask_early 130' INT
     trap 'end_ask_early 143' TERM
-    has_changed_node='' offered_secrets='' reviewed_plan='' apply_status=0
+    has_changed_node='' offered_secrets='' reviewed_plan=''
     apply_receipt=${receipt_file:-/var/log/pvegen/$cluster.apply.receipt}
     # A join can bring objects to remove, a secret can release other changes, and a removal can wait for another.
     for ask_round in 1 2 3; do
@@ -84,7 +84,7 @@ end_declined() {
     end_call 2 'Nothing was changed, because the answer was not yes.'
 }
 
-# apply_asked_plan: applies $asked_plan, and exits unless that finishes. Status 2 means that access remains.
+# apply_asked_plan: applies $asked_plan, and exits unless that finishes. Status 2 means that work is left.
 apply_asked_plan() {
     printf '\n'
     run_with_output_options run_with_apply_options apply --plan "$asked_plan" --verify-follows
@@ -137,9 +137,8 @@ set_prompted_secret() {
 verify_and_end_ask() {
     if is_join_member; then close_after_last_join; fi
     printf '\n'
-    run_with_output_options run_own_command verify --job-warnings ${only:+--only "$only"} ${from:+--from "$from"}
+    run_with_output_options run_own_command verify ${only:+--only "$only"} ${from:+--from "$from"}
     ask_status=$?
-    if [ "$ask_status" = 0 ]; then ask_status=$apply_status; fi
     if is_join_member; then prepare_for_joins || ask_status=1; fi
     verify_receipt=${receipt_file:-/var/log/pvegen/$cluster.verify.receipt}
     if [ -f "$verify_receipt" ]; then print_wrapped '' "Carry this receipt back: $verify_receipt"; fi
@@ -147,7 +146,12 @@ verify_and_end_ask() {
     if [ -n "$remaining_names" ]; then
         print_wrapped "Access remains on $node for: $remaining_names."
     elif [ "$ask_status" != 0 ]; then
-        print_wrapped 'The node is not complete; see above.'
+        ask_findings=$(summarize_findings "$verify_receipt" 2>/dev/null)
+        if [ -n "$ask_findings" ]; then
+            print_wrapped "The changes were made, but the node is not complete: $ask_findings."
+        else
+            print_wrapped 'The node is not complete; see above.'
+        fi
         end_ask_early "$ask_status"
     fi
     exit "$ask_status"

@@ -5,6 +5,15 @@ list_missing_secrets() {
     awk '$1 == "secret" && !seen[$2]++ { print $2 }' "$@" </dev/null
 }
 
+# summarize_findings RECEIPT...: prints the first failure or task in the receipts, and the number of the other ones.
+summarize_findings() {
+    awk '
+        !sub(/^point not ok - /, "") { next }
+        { sub(/ # TODO( by (hand|plan):)?/, ":"); gsub(/\\#/, "#"); sub(/[.]$/, "") }
+        !seen[$0]++ && !count++ { first = $0 }
+        END { if (count) print first (count > 1 ? " (and " count - 1 " more)" : "") }' "$@" </dev/null
+}
+
 # get_secret_scope NAME: prints whether the secret is stored once for the "cluster", with one value on all "nodes" that
 # take it, or for each "node".
 get_secret_scope() {

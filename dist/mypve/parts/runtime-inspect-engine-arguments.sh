@@ -6,7 +6,7 @@
 # call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' argument_count=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
+    overwrite='' take_back='' new_cluster='' asks='' activate=now confirm=proof confirm_within=180
     verify_follows='' medium_dir='' is_confirmed=''
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
@@ -21,7 +21,6 @@ read_call() {
             --text) text=all ;;
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
-            --job-warnings) job_warnings=yes ;;
             --verify-follows) verify_follows=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
@@ -84,8 +83,8 @@ set_repeated_options() {
 # do_options_fit_command: fails if an option has no effect on the command. check and verify accept those of apply.
 do_options_fit_command() {
     if [ -n "$is_confirmed" ] && [ "$call" != rollback ]; then return 1; fi
-    case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
-        check | apply | verify | plan | 'check --plan' | 'apply --plan' | 'verify --job-warnings') ;;
+    case $call${plan_from:+ --plan} in
+        check | apply | verify | plan | 'check --plan' | 'apply --plan') ;;
         *--plan) false ;;
         rollback) [ "$activate" = now ] && [ -z "$from$overwrite$take_back$receipt_file$medium_dir" ] ;;
         secret) [ -z "$only$from$overwrite$take_back$medium_dir" ] ;;

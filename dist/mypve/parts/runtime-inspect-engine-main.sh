@@ -12,6 +12,7 @@ main() {
     if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
     phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
     receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0 deferred_changes=0
+    awaited_tasks=0
     is_planning='' planned_changes='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
     forget_answers

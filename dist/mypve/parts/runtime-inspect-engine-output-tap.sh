@@ -181,27 +181,24 @@ failed() {
 }
 
 # fail_or_warn jobs|health --fault ID TEXT FOUND ADVICE: reports a fault that no apply can fix, and that therefore holds
-# up no change. It fails verify. With --job-warnings, and in other runs, it is a warning.
+# up no change. It fails verify, and is a warning in other runs.
 fail_or_warn() {
-    if [ "$call" = verify ] && [ -z "$job_warnings" ]; then
+    if [ "$call" = verify ]; then
         failed "$2" "$3" "$4" found "$5" help "$6"
-    else
-        if ! has_warned_of "$1"; then warned_kinds="${warned_kinds:-} $1"; fi
-        note_warning "$4. $6"
+        return
     fi
+    if ! is_word "$1" "${warned_kinds:-}"; then warned_kinds="${warned_kinds:-} $1"; fi
+    first_warned_fault=${first_warned_fault:-$4}
+    if [ -z "${verify_follows:-}" ]; then note_warning "$4. $6"; fi
 }
 
-# has_warned_of jobs|health: returns whether fail_or_warn has given a warning of this kind.
-has_warned_of() {
-    is_word "$1" "${warned_kinds:-}"
-}
-
-# print_warned_kinds: prints "KIND failed" for each of those kinds, for the receipt.
+# print_warned_kinds: prints "KIND failed" for each kind of fault that fail_or_warn has warned of, for the receipt.
 print_warned_kinds() {
     for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
 }
 
 # report_task --fault ID TEXT DIRECTIVE: reports a task for the administrator, with the ID that "failed" would give it.
+# A task fails verify too.
 report_task() {
     note "id: $2"
     point 'not ok' "$3" "$4"

@@ -4,7 +4,7 @@
 # That node is the $maker. $makes is "yes" if this run applies the step; other runs only compare. $described collects
 # the names of the step's objects. The current object is $thing, and $thing_lacks is its diff. After change_thing,
 # $thing_ran is the command as text, and $thing_had the diff before it.
-# CHAPTER cluster 42f01c9e038343097f5696bb7b29f5eb616254baeae39cc02e32185878aed6c2
+# CHAPTER cluster 7d0880ac49511340cc006dd9f9cf765a095e7f9e2791017a542ea1a74f296a57
 
 built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
 built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
@@ -59,6 +59,19 @@ have_all_nodes_joined() {
     done
 }
 
+# await_ceph_storage ID COMMAND...: runs a command that may report a task about this storage. A storage on the cluster's
+# own Ceph may need the services of the nodes that have yet to join.
+await_ceph_storage() {
+    awaited_storage=$1
+    shift
+    if is_applying && is_word ceph "$step_names" && ! have_all_nodes_joined; then
+        case $(read_storages | awk -v id="$awaited_storage" '$1 == id { print $2 }') in
+            '' | cephfs | rbd) set -- await_other_nodes "$@" ;;
+        esac
+    fi
+    "$@"
+}
+
 # is_step_deferred: returns whether this step's differences wait for the end of an upgrade. The old description would
 # undo the preparations, and the new one needs the new release on all nodes. --only overrides this.
 is_step_deferred() {
@@ -66,11 +79,11 @@ is_step_deferred() {
 }
 
 # defer_for_upgrade OBJECT: skips a difference while an upgrade is under way, and fails at any other time. apply
-# reports it as a remaining task.
+# and verify report it as a remaining task, except in a scheduled check.
 defer_for_upgrade() {
     is_step_deferred || return 1
-    if [ "$call" = apply ]; then
-        point 'not ok' "$1" 'TODO by hand: finish the upgrade, then run apply again'
+    if [ "$call" != check ] && [ -z "${watching:-}" ]; then
+        report_task --fault "upgrade.deferred|thing=$1" "$1" 'TODO by hand: finish the upgrade, then run apply again'
     else
         point ok "$1" 'SKIP an upgrade is under way; the first apply after it handles this difference'
         deferred_changes=$((deferred_changes + 1))

@@ -1,8 +1,8 @@
 # ---------------------------------------------------------------------------
 # Failed backup and replication jobs. Only their next run can fix them, so they never hold up a change.
-# CHAPTER job-failures 929d08e7a5861511e4bcbdfef4e5ce1c28fd925c62700eb8eff574856b6c3e11
+# CHAPTER job-failures 2c713c59846d06a2679a92b03cccd8451573877226da6de2f5bd94d662609661
 
-# report_job_failure --fault ID TEXT ERROR ADVICE: fails verify. With --job-warnings, and in other runs, it only warns.
+# report_job_failure --fault ID TEXT ERROR ADVICE: fails verify, and only warns in other runs.
 report_job_failure() {
     fail_or_warn jobs "$@"
 }

@@ -1,11 +1,11 @@
 # --- The end of a run: finished, refused, stopped part way or interrupted
 #
-# The exit status is 0 for success, 1 for a failure, 2 if changes or access remain, and 78 for a refusal. The counters:
+# The exit status is 0 for success, 1 for a failure, 2 if work or access remains, and 78 for a refusal. The counters:
 #   $bad             failures                      $changes_left      manual tasks
 #   $changes         changes, made or pending      $others_changes    changes that another node's script makes
-#                                                  $deferred_changes  changes that wait for the end of an upgrade
+#   $awaited_tasks   tasks that await other nodes  $deferred_changes  changes that wait for the end of an upgrade
 
-# finish: prints the summary and exits, after all steps have run.
+# finish: prints the verdict and exits, after all steps have run.
 finish() {
     end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end_with_failures ''; fi
@@ -29,19 +29,31 @@ conclude_check() {
     conclude 0 'Nothing to do: the node is as described.' 'Nothing to do there.'
 }
 
-# conclude_apply: $then_join is a further sentence if other nodes have yet to join.
+# conclude_apply: the status says only whether the run has done its work, which for "secret" is that secret.
 conclude_apply() {
-    if [ -n "${is_part_of_ask:-}" ]; then end 0 "Changes made: $changes."; fi
-    if [ "$changes_left" = 0 ]; then conclude 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}"; fi
-    conclude 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+    work_status=0
+    if [ "$changes_left" != "$awaited_tasks" ] && [ -z "${secret:-}" ]; then work_status=2; fi
+    if [ -n "${is_part_of_ask:-}" ]; then end "$work_status" "Changes made: $changes."; fi
+    conclude "$work_status" "$(describe_applied)"
 }
 
-# conclude_verify: manual tasks and warnings do not fail the run.
+# describe_applied: prints what an apply has done, and what is left. $then_join is a further sentence if other nodes
+# have yet to join.
+describe_applied() {
+    if [ -n "${first_warned_fault:-}" ]; then printf '%s ' "The changes were made, but a fault remains: $first_warned_fault."; fi
+    if [ "$changes_left" != 0 ]; then
+        printf '%s\n' "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+    elif [ -n "${first_warned_fault:-}" ]; then
+        printf '%s\n' "Changes: $changes. Follow the warnings above, then run: sh $again verify${then_join:-}"
+    else
+        printf '%s\n' "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}"
+    fi
+}
+
+# conclude_verify: the status 0 means that nothing is left to do, and that no fault was found.
 conclude_verify() {
-    if [ "$changes_left" != 0 ]; then conclude 0 "No check has failed, but manual tasks are left: $changes_left."; fi
-    if has_warned_of health; then conclude 0 'The node is as described, but has faults that need repair; see the warnings above.' 'No check has failed there, but see the warnings above.'; fi
-    if has_warned_of jobs; then conclude 0 'The node is as described, but jobs have failed, or described objects are disabled.' 'No check has failed there, but see the warnings above.'; fi
-    conclude 0 'The node is as described and healthy.' 'No check has failed there.'
+    if [ "$changes_left" != 0 ]; then conclude 1 "Manual tasks are left: $changes_left; see above."; fi
+    conclude 0 'The node is as described, and no fault was found.' 'No check has failed there.'
 }
 
 # conclude STATUS TEXT [PART-TEXT]: ends a run without failures, and says what its result does not cover. After --only

@@ -27,21 +27,25 @@ end_if_access_remains() {
     access_names=$(printf '%s\n' "$access_names" | join_access_names)
     access_sentence="Access remains on $node for: $access_names."
     if [ "$bad" -gt 0 ]; then end_with_failures "$access_sentence "; fi
+    if [ "$call" = verify ] && [ "$changes_left" != 0 ]; then
+        end 1 "$access_sentence ""Manual tasks are left: $changes_left; see above."
+    fi
     if [ -n "${is_part_of_ask:-}" ]; then end 2 "$access_sentence"; fi
+    if [ "$call" = verify ]; then end 2 "$access_sentence "'Remove that access, or add it to except in [exclusive].'; fi
     case $tap in
         *'# TODO by plan'*) end 2 "$access_sentence ""Changes: $changes. To review and make the removals: sh $again apply --ask" ;;
     esac
     if [ "$changes_left" = 0 ]; then end 2 "$access_sentence ""Changes: $changes. Remove that access manually, or add it to except in [exclusive]."; fi
-    end 2 "$access_sentence ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+    end 2 "$access_sentence $(describe_applied)"
 }
 
-# list_remaining_access: prints the marked names. An apply with the steps for Proxmox VE's users adds the deleted ones.
+# list_remaining_access: prints the marked names. A run with the steps for Proxmox VE's users adds the deleted ones.
 list_remaining_access() {
     case $tap in *"# access: "*)
         printf '%s' "$tap" | awk "$awk_tap"'TapKind == "note" && sub(/^access: /, "", TapText) { print TapText }'
         ;;
     esac
-    if [ "$call" != apply ] || [ -n "${secret:-}" ]; then return 0; fi
+    if [ -n "${secret:-}" ] || is_superseded_verify; then return 0; fi
     if [ -z "$only$from" ] || comes_to access || comes_to exclusive; then list_deleted_access; fi
 }
 

@@ -65,6 +65,14 @@ leave_to_people() {
     detail_failure found "$actual" help "$task_advice"
 }
 
+# await_other_nodes COMMAND...: runs a command whose tasks only wait for other nodes to join, or to run their scripts.
+# They are no work that this apply has left undone.
+await_other_nodes() {
+    earlier_tasks=$changes_left
+    "$@"
+    awaited_tasks=$((awaited_tasks + changes_left - earlier_tasks))
+}
+
 # request_secret NAME --fault ID TEXT CONDITION TASK ADVICE COMMAND...: reports a manual task that "secret NAME"
 # resolves, unless the command succeeds, and marks it for pvegen.
 request_secret() {

@@ -505,7 +505,7 @@ has_unapplied_sdn_files() {
 }
 
 # find_dropped_objects: sets $dropped_objects to the verdicts "access NAME" and "stays NAME", for the output, the plan
-# and the receipt. They are no results of a step, so they do not change the exit status.
+# and the receipt. They are no results of a step.
 find_dropped_objects() {
     dropped_objects='' dropped_verdicts=''
     # A node that has missed a change would take the objects of the newer build for deleted ones.

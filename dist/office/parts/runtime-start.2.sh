@@ -1,7 +1,7 @@
 #   check        show what would change, without changing it (the default)
 #   plan         FILE: like check, and save the changes for review
 #   apply        make the changes; safe to repeat and to interrupt
-#   verify       test that the node is as described and healthy
+#   verify       test that the node is as described, and look for faults
 #   confirm      keep the new network or firewall that is being tested
 #   rollback     go back to before the node's first apply; --yes skips its
 #                question

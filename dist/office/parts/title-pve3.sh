@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f2e0658bbc9a7d93dd361b4014b079990d32d1cc864ca5c23a26a729ad5beaac'
+digest='0aea02f9b1fe57700f06875c030fd881f783c3d46a30b042732e7e4aba7e7dff'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
