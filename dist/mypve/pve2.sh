@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f5df3b406fe962337367a494053a779b5363ec5d35a4f21b6f0a09929ac42c0e'
+digest='b6fdbc9d9f245b911f1a96759193218616511c65254f94faceb03ad280393dcc'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -139,7 +139,7 @@ each_step() {
     if step trust 'root SSH keys between the nodes'; then step_trust; fi
     if step join 'join cluster mypve through pve1'; then step_join; fi
     if step manager 'web interface and its services'; then step_manager; fi
-    if step health 'disks, HA and the time source'; then step_health; fi
+    if step health 'disks, Ceph, HA, jobs and the time source'; then step_health; fi
 }
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
@@ -391,21 +391,29 @@ step_manager() {
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.0.0.252 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
-    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
     report_orphaned_guests # reports each guest whose folder in /etc/pve/nodes belongs to no node
-    check_undescribed_backups # reports failed backup jobs, unless the step "backup" does
+    # record_tested AREA: notes that this run has tested the area, unless a query of the current step has failed
+    record_tested 'services'
+    record_tested 'quorum'
 }
 
-# Tests the redundancy, mounts and free space of all used disks, the paths to a SAN, that HA can recover its guests,
-# that no guest has failed to start at boot, and that the clock is synchronized. It changes nothing.
+# Looks for faults, whoever has set the thing up: in the used disks, SAN paths and storages, the address at the next
+# boot, Ceph, HA, the guests that start at boot, backup and replication jobs, and the time source. It changes nothing.
 step_health() {
     mark_step_advisory # declares that the current step changes nothing, so that its failed queries hold up no apply
     # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
     # described pools, and the mount points of pools that only other nodes have; '' means none.
     expect_healthy_disks '' ''
     expect_san_paths # reports each such device that has a failed path, or fewer paths than it had or should have
+    expect_address_at_boot 10.0.0.252 etcnet # reports a static address that nothing sets at boot
+    expect_working_ceph # fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
+    # check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a
+    # backup
+    check_backup_results
+    check_replication_results # tests the enabled jobs of this node's guests
+    report_inactive_storages # makes verify test the enabled storages that no earlier step has tested
     expect_time_source chronyd undescribed # reports a clock that has no source, or is far off
 }
 
@@ -418,16 +426,18 @@ step_health() {
 # "changes" marks the parts with state-changing functions, which pvegen runtime --state-changing prints. The others
 # only read, but they choose the commands that those functions run.
 # INDEX
-#   backup-results                The results of all backup jobs on this node, described or not, from the scheduler's
+#   backup-results                Whether this node's backup jobs can succeed, and their results, from the scheduler's
 #                                 state files and the task logs
+#   boot-address                  Whether the node has its address again after a reboot
 #   bridge-filter                 Whether foreign rules, such as Docker's, drop the guests' traffic
 #   carrier                       The cables of the described NICs
+#   ceph-health                   The health of the cluster's own Ceph
 #   cluster-state        changes  Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node
 #   commands                      Required commands that only some descriptions need
 #   dhcp-nameservers              DNS servers that the description does not specify
 #   failed-guests                 Guests that should have started at boot
 #   files                changes  Files that pvegen manages entirely, and files that must not exist
-#   ha-health                     Whether HA can recover its guests, described or not
+#   ha-health                     Whether HA can recover its guests
 #   health                        The disks below the system and the enabled storages, whether or not they are described
 #   job-failures                  Failed backup and replication jobs
 #   join-storages                 The storages of a joining node
@@ -437,9 +447,10 @@ step_health() {
 #   network-path                  Why another node does not respond although it is up
 #   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
 #   peers                         What verify learns from the other members, with one root login to each
-#   pool-health                   The health of ZFS pools and LVM thin pools, whether or not they are described
+#   pool-health                   The health of ZFS pools and LVM thin pools
 #   quorum                        Quorum as a requirement
 #   quorum-options                Quorum options that were added to corosync.conf manually
+#   replication-results           The results of the replication jobs of this node's guests
 #   root-key             changes  Root's SSH key, which a node needs to log in to a member before it has joined
 #   root-login                    Root login over SSH
 #   san-paths            changes  The paths to the SAN devices below the enabled storages
@@ -451,13 +462,14 @@ step_health() {
 #   INSPECT                       The runtime, second section: options, requirements, comparisons, plans and output
 
 # ---------------------------------------------------------------------------
-# The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results 4cf06faeca84dfab45d1b4a130be217f11aa154382f4f591b36adb7f394f3f74
+# Whether this node's backup jobs can succeed, and their results, from the scheduler's state files and the task logs.
+# CHAPTER backup-results 8dda322354a5ba946e06ac493b8197e28fe493aedd84bf18e78cdfd05f32206b
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
 # --- jobs/backup_guests.awk
-# Matches the backup jobs with the guests (get_included_guests in PVE::VZDump). The input, in this order:
+# Matches the backup jobs with the guests (get_included_guests in PVE::VZDump). It follows vzdump_defaults.awk.
+# The input, in this order:
 #   /PATH                    the configuration file of each guest in the cluster
 #   pool:NAME:COMMENT:VMIDS  the pools of user.cfg
 #   ID vzdump [KEY VALUE]    the jobs, from read_sections
@@ -465,8 +477,10 @@ awk_backup_guests='
 # It prints, for the enabled jobs that run on Node:
 #   missing ID VMID                   for each guest that a job names, but that does not exist
 #   job ID TARGET SELECTION GUESTS    for each job that has guests on Node; backup_failure.awk explains the fields
-#   unhooked ID TARGET                for each of those that has no hook script
-#   unsaved - GUESTS                  once, if Node has guests that none of them saves and no job excludes
+#   storage STORAGE USE               once for each storage of those jobs. USE is "hooked" if each of them has a hook
+#                                     script, and otherwise "used". It is "idle" if only other jobs write to it
+#   empty ID                          for each job that selects no guest of the cluster
+#   unsaved COUNT GUESTS              once, if Node has guests that none of them saves and no job excludes
 
 function add_guest(path,    parts, depth, guest, i) {
     depth = split(path, parts, "/")
@@ -499,7 +513,7 @@ function get_selection(job) {
 
 function get_target(job) {
     if (get_option(job, "dumpdir") != "") return "dumpdir=" get_option(job, "dumpdir")
-    return "storage=" get_option(job, "storage")
+    return get_option(job, "storage") != "" ? "storage=" get_option(job, "storage") : DefaultTarget
 }
 
 function is_included(guest, job) {
@@ -515,21 +529,42 @@ function print_missing_guests(job,    guests, count, i) {
     for (i = 1; i <= count; i++) if (!(guests[i] in Exists)) print "missing", JobIds[job], guests[i]
 }
 
+# A hook script runs before the job activates its storage, and may start or enable it (new in PVE::VZDump).
+function add_storage(job, has_guests,    storage, is_hooked) {
+    storage = get_target(job)
+    if (!sub(/^storage=/, "", storage)) return
+    is_hooked = get_option(job, "script") DefaultScript != ""
+    if (is_hooked && !has_guests) return
+    if (!(storage in StorageUse)) {
+        Storages[++StorageCount] = storage
+        StorageUse[storage] = "idle"
+    }
+    if (has_guests && StorageUse[storage] != "used") StorageUse[storage] = is_hooked ? "hooked" : "used"
+}
+
+function selects_any_guest(job,    guest) {
+    for (guest in Exists) if (is_included(guest, job)) return 1
+    return 0
+}
+
 function print_job(job,    guests, i) {
     for (i = 1; i <= OwnCount; i++) {
         if (!is_included(OwnGuests[i], job)) continue
         IsSaved[OwnGuests[i]] = 1
         guests = guests " " OwnGuests[i]
     }
-    if (guests == "") return
-    print "job", JobIds[job], get_target(job), get_selection(job) guests
-    if (get_option(job, "script") == "") print "unhooked", JobIds[job], get_target(job)
+    add_storage(job, guests != "")
+    if (guests != "") print "job", JobIds[job], get_target(job), get_selection(job) guests
+    else if (!selects_any_guest(job)) print "empty", JobIds[job]
 }
 
-function print_unsaved_guests(    guests, i) {
-    for (i = 1; i <= OwnCount; i++)
-        if (!(OwnGuests[i] in IsSaved) && !is_listed(OwnGuests[i], Exclusions)) guests = guests ", " OwnGuests[i]
-    if (guests != "") print "unsaved -", substr(guests, 3)
+# Only the first ten are named.
+function print_unsaved_guests(    guests, count, i) {
+    for (i = 1; i <= OwnCount; i++) {
+        if (OwnGuests[i] in IsSaved || is_listed(OwnGuests[i], Exclusions)) continue
+        if (++count <= 11) guests = guests ", " (count <= 10 ? OwnGuests[i] : "...")
+    }
+    if (count) print "unsaved", count, substr(guests, 3)
 }
 
 function add_option(key,    value, i) {
@@ -541,12 +576,13 @@ function add_option(key,    value, i) {
     if (key == "exclude") Exclusions = Exclusions "," value
 }
 
-function print_records(    job) {
+function print_records(    job, i) {
     for (job = 1; job <= JobCount; job++) {
         if (!runs_here(job)) continue
         print_missing_guests(job)
         print_job(job)
     }
+    for (i = 1; i <= StorageCount; i++) print "storage", Storages[i], StorageUse[Storages[i]]
     print_unsaved_guests()
 }
 
@@ -555,6 +591,24 @@ function print_records(    job) {
 $2 == "vzdump" && NF == 2 { JobIds[++JobCount] = $1 }
 $2 == "vzdump" && NF > 3 { add_option($3) }
 END { print_records() }
+'
+
+# shellcheck disable=SC2016 # awk text
+awk_vzdump_defaults='
+# --- jobs/vzdump_defaults.awk
+# Reads the defaults of all backups on this node. Defaults is the path of vzdump.conf.
+# It follows read_vzdump_defaults and get_storage_param in PVE::VZDump.
+
+# Sets DefaultTarget to "storage=ID" or "dumpdir=PATH", and DefaultScript to the hook script, if there is one.
+function read_defaults(    line, fields, values) {
+    while ((getline line < Defaults) > 0) if (split(line, fields, /[: \t]+/) > 1) values[fields[1]] = fields[2]
+    close(Defaults)
+    DefaultScript = values["script"]
+    if ("storage" in values) DefaultTarget = "storage=" values["storage"]
+    else DefaultTarget = "dumpdir" in values ? "dumpdir=" values["dumpdir"] : "storage=local"
+}
+
+BEGIN { read_defaults() }
 '
 
 # shellcheck disable=SC2016 # awk text
@@ -570,7 +624,8 @@ awk_backup_failure='
 #   Selection   which guests it saves: "pool=NAME", "vmid=LIST", or "exclude=LIST" for all others
 #   Guests      those of them that are on this node, separated by spaces. A log need not name them
 #   Logs        the directory of the task logs
-#   Defaults    the path of vzdump.conf
+#
+# It follows vzdump_defaults.awk.
 
 /^\// { State[substr($1, 2)] = substr($0, length($1) + 2) }
 /^UPID:/ { Tasks[++TaskCount] = $1; Status[$1] = substr($0, length($1 $2) + 3) }
@@ -605,14 +660,6 @@ function read_command(upid,    path, line, command) {
 function get_argument(command, option) {
     if (!match(command, " --" option " [^ ]+")) return ""
     return substr(command, RSTART + length(option) + 4, RLENGTH - length(option) - 4)
-}
-
-# Follows read_vzdump_defaults and get_storage_param in PVE::VZDump.
-function read_default_target(    line, fields, values) {
-    while ((getline line < Defaults) > 0) if (split(line, fields, /[: \t]+/) > 1) values[fields[1]] = fields[2]
-    close(Defaults)
-    if ("storage" in values) return "storage=" values["storage"]
-    return "dumpdir" in values ? "dumpdir=" values["dumpdir"] : "storage=local"
 }
 
 function get_target(command) {
@@ -667,8 +714,6 @@ function list_unsaved_guests(    guests, count, unsaved, i) {
 }
 
 function print_failure(    upid, status) {
-    DefaultTarget = read_default_target()
-    if (Target == "storage=") Target = DefaultTarget
     upid = State["upid"]
     if (State["state"] == "starting") upid = find_previous_run(State["time"])
     if (State["state"] == "started" && !(upid in Status)) {
@@ -686,39 +731,30 @@ function print_failure(    upid, status) {
 END { print_failure() }
 '
 
-# check_undescribed_backups: reports failed backup jobs, unless the step "backup" does. It starts no process on a node
-# without jobs and guests.
-check_undescribed_backups() {
-    if [ "$phase" != want ] || is_word backup "$step_names"; then return 0; fi
-    for backup_subject in /etc/pve/jobs.cfg /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; do
-        if [ -s "$backup_subject" ]; then
-            check_backup_results
-            return 0
-        fi
-    done
-}
-
-# check_backup_results: reports the jobs that have left guests of this node without a backup, and those that name a
-# missing guest. verify also names the guests that are in no job.
+# check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a backup.
+# It starts no process on a node without jobs and guests.
 check_backup_results() {
-    if [ "$phase" != want ]; then return 0; fi
+    if [ "$phase" != want ] || ! has_backup_subjects; then return 0; fi
     while read -r backup_record backup_job backup_fields; do
         # shellcheck disable=SC2086 # split into words
-        case $backup_record:$call in
-            missing:*) note_warning "backup job $backup_job names guest $backup_fields, which does not exist, so each run ends with an error. Create the guest, or delete its number from the job" ;;
-            job:*) check_backup_job "$backup_job" $backup_fields ;;
-            unsaved:verify) note "also: ""guests of this node that no enabled backup job saves: $backup_fields. Add them to a job, or to its exclusions" ;;
+        case $backup_record in
+            missing) report_missing_backup_guest "$backup_job" "$backup_fields" ;;
+            job) check_backup_job "$backup_job" $backup_fields ;;
+            storage) expect_backup_storage "$backup_job" "$backup_fields" ;;
+            empty) add_closing_note "Backup job $backup_job selects no guest, and saves nothing." ;;
+            unsaved) add_closing_note "Guests that no backup job saves: $backup_job ($backup_fields)." ;;
         esac
     done <<END
 $(list_backup_guests)
 END
 }
 
-# has_job_without_hook STORAGE: returns whether an enabled job saves guests of this node there, and runs no hook script.
-# A hook script can enable the storage before the job activates it (new in PVE::VZDump).
-has_job_without_hook() {
-    if grep -q -s -e '^script:[[:space:]]*[^[:space:]]' /etc/vzdump.conf; then return 1; fi
-    list_backup_guests | awk -v target="storage=$1" '$1 == "unhooked" && $3 == target { found = 1 } END { exit !found }'
+# has_backup_subjects: returns whether the cluster has named jobs, or this node has guests.
+has_backup_subjects() {
+    for backup_subject in /etc/pve/jobs.cfg "/etc/pve/nodes/$node"/*/[1-9]*.conf; do
+        if [ -s "$backup_subject" ]; then return 0; fi
+    done
+    return 1
 }
 
 # list_backup_guests: prints records such as "missing ID VMID" and "job ID TARGET SELECTION GUEST...".
@@ -728,12 +764,23 @@ list_backup_guests() {
         read_user_entries | grep -a -e '^pool:'
         read_sections /etc/pve/jobs.cfg
         list_cron_jobs | awk "$awk_sections"'{ print "vzdump.cron", SectionType, Key, Value }'
-    } | awk -v Node="$node" "$awk_backup_guests"
+    } | awk -v Node="$node" -v Defaults=/etc/vzdump.conf "$awk_vzdump_defaults$awk_backup_guests"
+}
+
+# report_missing_backup_guest ID VMID: reports a guest that makes each run of the job fail. A described job may name a
+# guest that has yet to be created, for which the record of references has the identity "none".
+report_missing_backup_guest() {
+    if query_file "$guest_record" | grep -q -e "^job/[^ :]* $2 none "; then
+        note_warning "backup job $1 names guest $2, which does not exist, so each run ends with an error"". "'Create the guest, or delete its number from the job.'
+    else
+        report_job_failure --fault "backup.missing_guest|id=$1|guest=$2" "backup job $1 names guest $2, which does not exist, so each run ends with an error" '' 'Create the guest, or delete its number from the job.'
+    fi
 }
 
 # check_backup_job ID TARGET SELECTION GUEST...: reports the guests that the job has failed to save. The jobs of
 # vzdump.cron have no state, and so no result.
 check_backup_job() {
+    record_tested 'backup jobs'
     report_stalled_backup "$1"
     backup_failure=$(print_backup_failure "$@")
     if [ -z "$backup_failure" ]; then return 0; fi
@@ -766,7 +813,129 @@ print_backup_failure() {
         read_json "$backup_state"
         query_file /var/log/pve/tasks/index.1 /var/log/pve/tasks/index | grep -a -F -e :vzdump:
     } | awk -v Target="$backup_target" -v Selection="$backup_selection" -v Guests="$*" \
-        -v Logs=/var/log/pve/tasks -v Defaults=/etc/vzdump.conf "$awk_backup_failure"
+        -v Logs=/var/log/pve/tasks -v Defaults=/etc/vzdump.conf "$awk_vzdump_defaults$awk_backup_failure"
+}
+
+# ---------------------------------------------------------------------------
+# Whether the node has its address again after a reboot.
+# CHAPTER boot-address 2e3d6f53a9effbfbaedf3213772547d65c86834600c811dacfc8986611852782
+
+# shellcheck disable=SC2016 # for awk
+awk_boot_address='
+# --- health/boot_address.awk
+# Reads the files of ifupdown, and prints whether a boot gives the node Address, which Interface has now:
+#   kept      an interface that starts at boot has the address, or Interface asks a DHCP server
+#   unknown   a script or a template may set it
+#   lost      neither, and Interface has another static address
+#   absent    neither, and another network manager may configure Interface
+#
+# An interface starts if any line other than its own header names it, as "auto" and "bridge-ports" do.
+
+function read_words(    i, word) {
+    for (i = 2; i <= NF && $i !~ /^#/; i++) {
+        word = $i
+        IsNamed[word] = 1
+        # A VLAN starts its parent.
+        if (sub(/[.:][0-9]+$/, "", word)) IsNamed[word] = 1
+        if (($i == Address || index($i, Address "/") == 1) && $1 != "gateway" && $1 !~ /^dns-/) Holders[Stanza] = 1
+    }
+}
+
+function is_kept(    holder) {
+    for (holder in Holders) if (holder in IsNamed || StartsPattern) return 1
+    return 0
+}
+
+{ gsub(/[\r"\047;]/, " ") }
+/^[ \t]*(#|$)/ { next }
+$1 == "iface" {
+    Stanza = $2
+    if (Stanza == Interface && $3 == "inet" && $4 ~ /^(dhcp|bootp)$/) Holders[Stanza] = 1
+    if (Stanza == Interface && $3 == "inet" && $4 == "static") IsStatic = 1
+    next
+}
+$1 ~ /^%/ || index($0, "${") || $1 == "mapping" { IsUnknown = 1 }
+Stanza == Interface && $1 ~ /up$/ && $2 ~ /^((ba)?sh$|\/(root|etc|opt|home|usr\/local)\/)/ { IsUnknown = 1 }
+$1 ~ /^(auto$|allow-)/ && (index($0, "/") || index($0, "[")) { StartsPattern = 1 }
+{ read_words() }
+END { print (is_kept() ? "kept" : IsUnknown ? "unknown" : IsStatic ? "lost" : "absent") }
+'
+
+# expect_address_at_boot ADDRESS etcnet|ifupdown2: reports a static address that nothing sets at boot. An address that
+# the node lacks now is the matter of an earlier step.
+expect_address_at_boot() {
+    if [ "$phase" != want ] || [ "$call" = check ] || [ -n "${verify_follows:-}" ]; then return 0; fi
+    # The line is like "4: vmbr0 inet 10.0.0.1/24 scope global dynamic vmbr0".
+    read -r _ boot_interface address_flags <<END
+$(run_query ip -o address show to "$1")
+END
+    if [ -z "$boot_interface" ]; then return 0; fi
+    # pvenetcommit.service moves the draft of the web interface into place before the network starts.
+    boot_file=/etc/network/interfaces
+    if [ "$2" = etcnet ]; then
+        boot_file=/etc/net/ifaces/$boot_interface/ipv4address
+    elif [ -e "$boot_file.new" ]; then
+        boot_file=$boot_file.new
+    fi
+    case $(judge_boot_address "$1" "$2") in
+        kept) same "the network configuration has the node's address $1" ;;
+        unknown) record_untested 'the address at boot (a program sets it)' && return 0 ;;
+        *)
+            boot_advice="Before you reboot, give $boot_interface this address in $boot_file, and let it start at boot."
+            case $boot_file in *.new) boot_advice='The pending changes of the web interface replace the configuration at the next boot. Correct or revert them there. See: diff /etc/network/interfaces /etc/network/interfaces.new' ;; esac
+            fail_or_warn health --fault "health.address|address=$1" "the next boot would lose the node's address $1" '' "$boot_advice"
+            ;;
+    esac
+    record_tested 'the address at boot'
+}
+
+# judge_boot_address ADDRESS etcnet|ifupdown2: prints "kept", "lost", or "unknown" if a program may set the address. It
+# must run in a subshell.
+judge_boot_address() {
+    boot_verdict=absent
+    if [ "$2" != etcnet ]; then
+        boot_verdict=$(print_interfaces_files "$boot_file" 9 |
+            awk -v Address="$1" -v Interface="$boot_interface" "$awk_boot_address")
+    elif grep -q -s -i -e '^BOOTPROTO=.*dhcp' "${boot_file%/*}/options"; then
+        boot_verdict=kept
+    fi
+    # A dynamic address is a lease of another network manager.
+    if [ "$boot_verdict" = absent ] && is_word dynamic "$address_flags"; then boot_verdict=kept; fi
+    if [ "$boot_verdict" = kept ] || is_address_set_elsewhere "$1"; then
+        echo kept
+    elif [ "$boot_verdict" = unknown ] || is_tunnel "$boot_interface"; then
+        echo unknown
+    else
+        echo lost
+    fi
+}
+
+# print_interfaces_files FILE DEPTH: prints a file of ifupdown and those that it includes, to this depth. A relative
+# pattern starts in the folder of the including file (process_source in ifupdown2's networkinterfaces.py).
+print_interfaces_files() {
+    if [ ! -f "$1" ] || [ "$2" = 0 ]; then return 0; fi
+    while read -r line_keyword line_rest || [ -n "$line_keyword" ]; do
+        printf '%s\n' "$line_keyword $line_rest"
+        case $line_keyword in
+            source) sourced_pattern=$line_rest ;;
+            source-dir*) sourced_pattern="$line_rest/*" ;;
+            *) continue ;;
+        esac
+        case $sourced_pattern in /*) ;; *) sourced_pattern=${1%/*}/$sourced_pattern ;; esac
+        for sourced_file in $sourced_pattern; do print_interfaces_files "$sourced_file" $(($2 - 1)); done
+    done <"$1"
+}
+
+# is_address_set_elsewhere ADDRESS: returns whether another network manager's files, or a boot script, have it.
+is_address_set_elsewhere() {
+    grep -q -s -R -E -e "^([^#]*[^#0-9.])?$1([^0-9]|\$)" /etc/net/ifaces /etc/netplan /etc/systemd/network \
+        /etc/NetworkManager/system-connections /etc/sysconfig/network-scripts /etc/dhcpcd.conf /var/lib/connman \
+        /etc/frr /etc/wireguard /etc/network/if-up.d /etc/rc.local /etc/rc.d/rc.local /etc/systemd/system/*.service
+}
+
+# is_tunnel INTERFACE: returns whether it is of a kind that VPN programs create and configure.
+is_tunnel() {
+    try_query ip -d -o link show dev "$1" | grep -q -E -e ' (tun|wireguard) '
 }
 
 # ---------------------------------------------------------------------------
@@ -1394,6 +1563,105 @@ carries_dead_corosync_link() {
 }
 
 # ---------------------------------------------------------------------------
+# The health of the cluster's own Ceph. Ceph rates even data that nobody can read as HEALTH_WARN, so its rating is not
+# enough. $ceph_status has the records "health RATING", "manager true|false", "check CODE MESSAGE", "pgs KIND COUNT
+# STATE" and "keys old".
+# CHAPTER ceph-health c22a0055ccb482f8b9ea0a01525d9159652b527df4c65bf33f006b44d4c9c634
+
+# expect_working_ceph: fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost.
+expect_working_ceph() {
+    # Only a monitor of this cluster creates that keyring (createmon in PVE::API2::Ceph::MON). A ceph.conf without it
+    # belongs to an external Ceph, which counts as a storage.
+    if ! is_verifying || [ ! -e /etc/pve/priv/ceph.mon.keyring ] || ! has_ceph_monitor; then return 0; fi
+    # The step "ceph" comes first, if the script has it.
+    if [ -n "${is_ceph_tested:-}${ceph_is_silent:-}" ]; then return 0; fi
+    is_ceph_tested=yes
+    wait_for 'Ceph is operational' "$limit_unit" has_ceph_settled
+    if [ -z "$ceph_status" ]; then
+        report_silent_ceph
+        return 0
+    fi
+    record_tested 'Ceph'
+    ceph_failures=$bad
+    report_ceph_fault --fault 'ceph.monitors_down' 'Ceph has monitors that are down' 'Start the nodes of those monitors, or run apply there. See: ceph health detail' "$(get_health_message MON_DOWN)"
+    report_ceph_fault --fault 'ceph.osds_down' 'Ceph has OSDs that are down' 'Start the nodes of those OSDs, or run apply there. If a disk has failed, follow "Replace a failed OSD" in the pvegen manual. For a removed node, finish its change.sh. See: ceph osd tree down' "$(get_health_message OSD_DOWN)"
+    report_ceph_fault --fault 'ceph.blocked' 'a Ceph flag blocks I/O or keeps OSDs from starting' 'When the maintenance is over: ceph osd unset pause; ceph osd unset noup' "$(get_health_message OSDMAP_FLAGS | grep -e pause -e noup)"
+    report_ceph_fault --fault 'ceph.pool_full' 'a Ceph pool is full: guests cannot write to it' 'Free space in the pool, or raise its quota. See: ceph df detail' "$(get_health_message POOL_FULL)"
+    if [ "$(get_ceph_status manager)" = false ]; then
+        failed --fault 'ceph.no_manager' 'Ceph has no active manager, so the state of its data is unknown' help 'Start a node with a manager, or run apply there.'
+    elif have_all_nodes_joined; then
+        report_ceph_fault --fault 'ceph.inactive' 'Ceph has inactive placement groups: guests cannot read or write the data in them' 'Start the OSDs that are down (ceph osd tree down): run apply on their nodes. If none is down, wait for the recovery (ceph -s), or add disks: a pool needs OSDs on as many nodes as it has copies.' "$(list_pgs inactive)"
+        report_ceph_fault --fault 'ceph.degraded' 'Ceph has lost redundancy: some data has fewer copies than its pool requires' 'Start the OSDs that are down (ceph osd tree down): run apply on their nodes. If none is down, wait for the recovery (ceph -s), or add disks: a pool needs OSDs on as many nodes as it has copies.' "$(list_pgs degraded)"
+    elif ceph_pgs=$(list_pgs 'inactive|degraded') && [ -n "$ceph_pgs" ]; then
+        note "also: ""Ceph cannot place all copies yet ($ceph_pgs). This is expected until all described nodes have joined."
+    fi
+    ceph_health=$(get_ceph_status health)
+    ceph_summary=$ceph_health$(get_health_message '[A-Z_]*' | awk '{ printf "%s%s", (NR == 1 ? " " : "; "), $0 }')
+    # Do not call Ceph healthy right after one of the failures above, which $bad counts.
+    if [ "$bad" = "$ceph_failures" ] || [ "$ceph_health" = HEALTH_ERR ]; then
+        expect --fault 'ceph.healthy' 'Ceph reports HEALTH_ERR, or no health status' \
+        'Ceph is operational' 0 'See: ceph health detail' is_ceph_operational
+    fi
+    if [ "$ceph_health" = HEALTH_WARN ]; then note "also: $ceph_summary"; fi
+    if [ "$(get_ceph_status keys)" = old ]; then note_warning 'Ceph rates its old cephx keys as HEALTH_ERR, which counts as a warning here. When all Ceph daemons are updated, use /usr/share/pve-manager/migrations/pve-cephx-rotate-service-keys, or without it the Ceph manual (Upgrading and Rotating CephX Keys). Rotated client keys break kernel clients before Linux 7.0'; fi
+}
+
+# report_silent_ceph: fails on a node with a Ceph daemon. Any other node may have no address in Ceph's network; if it
+# needs Ceph, its storages are inactive.
+report_silent_ceph() {
+    accept_failed_queries
+    for daemon_folder in /var/lib/ceph/mon/* /var/lib/ceph/mgr/* /var/lib/ceph/mds/* /var/lib/ceph/osd/*; do
+        if [ -d "$daemon_folder" ]; then
+            failed --fault 'ceph.silent' 'Ceph does not respond' help 'More than half of the Ceph monitors must be up and reachable. Start the monitors'\'' nodes, and check on each: systemctl status '\''ceph-mon@*'\''. If they are lost, follow docs/ceph-recovery.md. Pools and OSDs were neither checked nor changed.'
+            return 0
+        fi
+    done
+    forget_failed_queries
+    record_untested 'Ceph (not reachable from this node)'
+}
+
+# has_ceph_settled: sets $ceph_status, and returns whether it is worth judging. While all daemons run, placement groups
+# are inactive or degraded for some seconds after an OSD starts and whenever the autoscaler splits or merges them.
+has_ceph_settled() {
+    read_ceph_status
+    [ -z "$(list_pgs 'inactive|degraded')" ] || [ -n "$(get_health_message '[A-Z]*_DOWN')" ] || ! have_all_nodes_joined
+}
+
+# read_ceph_status: sets $ceph_status to the records of list_ceph_status; fails if Ceph does not answer.
+read_ceph_status() {
+    has_answer ceph_status || { ceph_status=$(list_ceph_status) && remember_answer ceph_status; }
+}
+
+# is_ceph_operational: returns whether Ceph rates itself better than HEALTH_ERR.
+is_ceph_operational() {
+    actual=$ceph_summary
+    is_word "${ceph_health:--}" 'HEALTH_OK HEALTH_WARN'
+}
+
+# report_ceph_fault --fault ID TEXT ADVICE FOUND: reports the failure unless FOUND is empty.
+report_ceph_fault() {
+    if [ -n "$5" ]; then failed "$1" "$2" "$3" found "$5" help "$4"; fi
+}
+
+# get_ceph_status START: prints the rest of the records in $ceph_status that start with this basic regular expression.
+get_ceph_status() {
+    printf '%s\n' "$ceph_status" | sed -n "s|^$1 ||p"
+}
+
+# get_health_message CODE: prints "CODE: MESSAGE" for that health check if it is raised, whether it is muted or not.
+get_health_message() {
+    printf '%s\n' "$ceph_status" | sed -n "s/^check \($1\) /\1: /p"
+}
+
+# list_pgs KINDS: prints the counts and states of the placement groups that are "inactive", "degraded" or
+# "inactive|degraded", on one line.
+list_pgs() {
+    printf '%s\n' "$ceph_status" | awk -v kinds="^($1)\$" '
+        $1 == "pgs" && $2 ~ kinds { found = found ", " $3 " " $4 }
+        END { if (found != "") print substr(found, 3) }'
+}
+
+# ---------------------------------------------------------------------------
 # Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node.
 # CHAPTER cluster-state 19a265f7ae27649375fd8a487310b970a14f42e4f1b3549caa34e0f77a858aa4
 
@@ -1577,9 +1845,9 @@ remove_file() {
 }
 
 # ---------------------------------------------------------------------------
-# Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
+# Whether HA can recover its guests. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health 450dd9f25b8eb83e2c6f53f744e19f63ba1a42870c39e980ae63215d955d8b59
+# CHAPTER ha-health 53586337d93b8ca1895d3fa77cff85f216f643ca4c111ee096305412f6bc6f4f
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
@@ -1639,6 +1907,7 @@ $1 == "disk" && index(" " Guests " ", " " $3 " ") {
 expect_working_ha() {
     if [ "$phase" != want ] || [ ! -s /etc/pve/ha/resources.cfg ] || ! has_ha; then return 0; fi
     if ! is_ha_suspended_by_pvegen; then report_suspended_ha; fi
+    if is_verifying; then report_ha_errors; fi
     look_member
     # A record starts with the resource, such as vm:100, and its requested state.
     recovered_guests=$(read_ha_resources | awk '$2 !~ /^(ignored|disabled)$/ { printf "%s ", substr($1, 4) }')
@@ -1649,6 +1918,15 @@ expect_working_ha() {
     done <<END
 $(list_stranded_disks "$node" '*' "$recovered_guests" "$member_nodes" '')
 END
+    record_tested 'HA'
+}
+
+# report_ha_errors: reports each resource in the state "error", which the HA manager leaves only when the resource is
+# disabled (next_state_error in PVE::HA::Manager).
+report_ha_errors() {
+    for failed_resource in $(read_ha_services | awk '$3 == "error" { print $1 }'); do
+        failed --fault "ha.error|sid=$failed_resource" "HA resource $failed_resource is in the error state, and HA no longer starts or recovers it" help "Find the cause in the guest's failed tasks, and fix it. Then clear the error: ha-manager set $failed_resource --state disabled. Wait until ha-manager status shows that state. If HA has moved the guest away from its disks, move it back as in docs/cluster.md. Then request the intended state, for example: ha-manager set $failed_resource --state started"
+    done
 }
 
 # is_ha_suspended_by_pvegen: returns whether update.sh or change.sh is at work. The marker of change.sh expires after a
@@ -1698,7 +1976,7 @@ permits_any_node() {
 # ---------------------------------------------------------------------------
 # The disks below the system and the enabled storages, whether or not they are described. Proxmox VE calls a storage
 # active even if its pool is degraded or its disk is not mounted (status in PVE::Storage::ZFSPoolPlugin and DirPlugin).
-# CHAPTER health 6cd30c887a127e22ee704ecde9ac3dbad81ca1bd29ad858d6eabac7e3ed0a79a
+# CHAPTER health 36542ca2d55184091aeba385c160542dcd16b435f910e29785ce568033ecaf47
 
 # shellcheck disable=SC2016 # for awk
 awk_used_disks='
@@ -1886,6 +2164,7 @@ expect_healthy_disks() {
 $used_disks
 END
     report_degraded_arrays "$used_groups"
+    record_tested 'disks'
 }
 
 # list_used_disks MOUNT-POINTS: prints the records of $awk_used_disks, "KIND NAME...". It accesses no storage.
@@ -3873,8 +4152,8 @@ do_clocks_agree() {
 }
 
 # ---------------------------------------------------------------------------
-# The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health eb69fe5278dfd03d0cc2f2519b366e1a4306853fe2a6a9754c47ee3c8bb2ffa1
+# The health of ZFS pools and LVM thin pools.
+# CHAPTER pool-health f9e08f371ce156e8adf5acd53572f739c3e3d6d1ff86e3cb116bbcf288f5c9de
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -3935,15 +4214,12 @@ IsDevice {
 '
 
 # expect_of_pool [--fault ID TEXT] CONDITION ADVICE COMMAND...: reports a fault of a pool unless the command succeeds.
-# For a described pool, it is a manual task.
 expect_of_pool() {
     read_fault "$@"
     shift "$fault_words"
     pool_condition=$1 pool_advice=$2
     shift 2
-    if [ "$step" = disks ]; then
-        leave_to_people --fault "$fault_id" "$fault_text" "$pool_condition" 'repair the pool' "$pool_advice" "$@"
-    elif "$@"; then
+    if "$@"; then
         same "$pool_condition"
     else
         fail_or_warn health --fault "$fault_id" "$fault_text" "$actual" "$pool_advice"
@@ -4169,6 +4445,59 @@ advise_on_local_file() {
 }
 
 # ---------------------------------------------------------------------------
+# The results of the replication jobs of this node's guests. "pvesr status" is not used, because it can write the
+# configuration (job_status in PVE::ReplicationState).
+# CHAPTER replication-results 50ed8fff0b2de465745b34c8d5b8fcc2fe1bebfc91608f2801ca6b2765563783
+
+# check_replication_results: tests the enabled jobs of this node's guests.
+check_replication_results() {
+    if [ "$phase" != want ]; then return 0; fi
+    while read -r replication_job job_guest replication_target; do
+        # The state of a guest that has left stays until the next run (purge_old_states).
+        if [ -z "$replication_job" ] || [ "$(find_guest_node "$job_guest")" != "$node" ]; then continue; fi
+        check_replication_job "$replication_job" "$replication_target"
+        record_tested 'replication'
+    done <<END
+$(read_replication_jobs enabled)
+END
+}
+
+# check_replication_job ID TARGET: reports a job that cannot run, or has failed three times in a row. Proxmox VE retries
+# after 5 and 10 minutes, so a reboot of the target is no fault.
+check_replication_job() {
+    job_target=$2
+    absent_storages=$(list_storages_absent_from "$job_target" "${1%-*}" | paste -s -d ' ' -)
+    if [ -n "$absent_storages" ]; then
+        report_job_failure --fault "replication.no_storage|id=$1|target=$job_target|storages=$absent_storages" "replication job $1 cannot run, because its target $job_target lacks these storages of the guest: $absent_storages" '' \
+            "Create the pool on $job_target if it is missing. Then enable each storage there: add $job_target to nodes in its [[storage]], or under Datacenter > Storage."
+        return 0
+    fi
+    replication_path=/${1%-*}/local_$job_target
+    replication_state=$(read_json /var/lib/pve-manager/pve-replication-state.json)
+    case $(printf '%s\n' "$replication_state" | select_value "$replication_path/fail_count") in
+        '' | 0 | 1 | 2) return 0 ;;
+    esac
+    job_error=$(printf '%s\n' "$replication_state" | select_value "$replication_path/error")
+    report_job_failure --fault "replication.last_runs|id=$1" "replication job $1 has failed at least three times in a row" "$job_error" "See /var/log/pve/replicate/$1 on $node. Fix the cause, then run there: pvesr schedule-now $1"
+}
+
+# list_storages_absent_from TARGET VMID: prints the storages of this node's guest that are replicated, but not enabled
+# on the target. Proxmox VE creates such a job, and each run fails (prepare_local_job in PVE::CLI::pvesr).
+list_storages_absent_from() {
+    { read_storages | sed 's/^/storage /' && list_attached_disks "$node" "$2" | sed 's/^/disk /'; } |
+        awk -v target="$1" '
+            $1 == "storage" {
+                id = $2; is_shared = $4; is_enabled = $5; nodes = $6
+                is_on_target = nodes == "-" || index("," nodes ",", "," target ",")
+                is_absent[id] = !is_shared && !(is_enabled && is_on_target)
+            }
+            $1 == "disk" {
+                is_replicated = $6; id = substr($7, 1, index($7, ":") - 1)
+                if (is_replicated && is_absent[id] && !seen[id]++) print id
+            }'
+}
+
+# ---------------------------------------------------------------------------
 # Root's SSH key, which a node needs to log in to a member before it has joined.
 # CHAPTER root-key 5a394d1f061e12d55c8ac3df5d024f2dcdc321ac33cf0250ec6386eff5335927
 
@@ -4355,7 +4684,7 @@ does_sshd_listen() {
 
 # ---------------------------------------------------------------------------
 # The paths to the SAN devices below the enabled storages. Proxmox VE calls a storage active while one path works.
-# CHAPTER san-paths aaef0760aa88a4b2aa1d95fc2b3471009c9d9fd0e0ea8acf806d7a9f7de6b664
+# CHAPTER san-paths ba7ddda670c1c2ed11039739b9d795da285e0d1bc50ef61751d2c6c3ef03d792
 
 # expect_san_paths: reports each such device that has a failed path, or fewer paths than it had or should have.
 expect_san_paths() {
@@ -4376,6 +4705,7 @@ expect_san_paths() {
     done <<END
 $san_devices
 END
+    record_tested 'SAN paths'
     if is_applying; then record_san_paths "$san_devices"; fi
 }
 
@@ -4410,7 +4740,7 @@ record_san_paths() {
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health d69aeb44c04a2e5893be129ed0a5326bc7b886640e6b1f522d38cc47cba1d98e
+# CHAPTER storage-health 5235d976bcd1b284ca493efff1528601366ce1605c69498764dae55614de478d
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call read_storage_states first.
@@ -4418,7 +4748,7 @@ expect_usable_storage() {
     if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
-        actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
+        actual=$(print_storage_status "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
         "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without this storage' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
             has_storage_state "$1" 'active|1'
@@ -4432,64 +4762,80 @@ expect_usable_storage() {
         accepts_writes "$storage_directory"
 }
 
-# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
-expect_backup_storages() {
+# expect_backup_storage ID used|hooked|idle: makes verify test a storage that this node's enabled backup jobs write to.
+# It is "idle" if they have no guest here, and then it must only exist. See new and storage_info in PVE::VZDump.
+expect_backup_storage() {
     if ! is_verifying; then return 0; fi
-    read_storage_states "$@"
-    for storage_id in "$@"; do
-        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
-            expect_usable_storage "$storage_id" is-written
-        elif is_disabled_storage "$storage_id" && has_job_without_hook "$storage_id"; then
-            report_job_failure --fault "storage.disabled_target|id=$storage_id" "a backup job writes to storage $storage_id, which is disabled on this node" '' \
-                "The job fails at its next run. Disable the job or give it another storage in the description, or enable the storage: pvesm set $storage_id --disable 0"
-        elif read_storages | cut -d ' ' -f 1 | grep -q -x -F -e "$storage_id"; then
-            # A hook script may enable it for the job, or this node may have no guests.
-            note "also: ""a backup job writes to storage $storage_id, which is disabled on this node"
-        else
-            failed --fault "storage.missing_target|id=$storage_id" "a backup job writes to storage $storage_id, which does not exist" help 'If the storage is described, fix the failure of its own step, and run apply. Otherwise add it to the description, or give the job another storage.'
+    target_state=$(judge_backup_storage "$1")
+    if [ "$2" = idle ] && [ "$target_state" != missing ]; then return 0; fi
+    if [ "$target_state" = enabled ]; then
+        read_storage_states "$1"
+        if has_storage_state "$1" 'active|1'; then
+            expect_usable_storage "$1" is-written
+            return 0
         fi
-    done
+    fi
+    backup_storages="${backup_storages:-} $1"
+    case $2:$target_state in
+        hooked:*) record_untested "storage $1 (a backup job's hook script may start it)" ;;
+        *:missing) report_job_failure --fault "storage.missing_target|id=$1" "a backup job writes to storage $1, which does not exist" '' 'If the storage is described, fix the failure of its own step, and run apply. Otherwise add it to the description, or give the job another storage.' ;;
+        *:disabled)
+            report_job_failure --fault "storage.disabled_target|id=$1" "a backup job writes to storage $1, which is disabled on this node" '' "The job fails at its next run. Disable the job or give it another storage, or enable the storage: pvesm set $1 --disable 0"
+            ;;
+        *:unfit) report_job_failure --fault "storage.unfit_target|id=$1" "a backup job writes to storage $1, which takes no backups on this node" '' 'The job fails at its next run. Add backup to the storage'\''s content and this node to its nodes, or change the job'\''s storage or node.' ;;
+        *)
+            report_job_failure --fault "storage.inactive_target|id=$1" "a backup job writes to storage $1, which is inactive on this node" "$(print_storage_status "$1")" \
+                'The job fails at its next run. Check that the storage'\''s server is reachable and accepts this node. See: pvesm status'
+            ;;
+    esac
 }
 
-# is_disabled_storage ID: returns whether it has the option "disable". pvesm also calls those of other nodes disabled.
-is_disabled_storage() {
-    read_storages | awk -v id="$1" '$1 == id && $4 == 0 { found = 1 } END { exit !found }'
+# judge_backup_storage ID: prints "missing", "disabled", "enabled", or "unfit" if it takes no backups on this node.
+judge_backup_storage() {
+    { read_storages | sed 's/^/state /' && read_sections /etc/pve/storage.cfg; } | awk -v id="$1" -v node="$node" '
+        $1 == "state" && $2 == id {
+            state = $5 == 1 ? "enabled" : "disabled"
+            if ($6 != "-" && !index("," $6 ",", "," node ",")) is_unfit = 1
+        }
+        $1 == id && $3 == "content" && $0 !~ / content .*backup/ { is_unfit = 1 }
+        END { print (state == "" ? "missing" : is_unfit ? "unfit" : state) }'
 }
 
-# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
-# a guest that starts at boot uses it. See report_inactive_storage for the others.
-report_other_storages() {
+# report_inactive_storages: makes verify test the enabled storages that no earlier step has tested.
+report_inactive_storages() {
     if ! is_verifying || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
-    set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
-        $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
+    set -- $(read_storages | awk -v checked=" local ${checked_storages:-} " '
+        $4 == 1 && !index(checked, " " $1 " ") { print $1 }')
     if [ "$#" -gt 0 ]; then read_storage_states "$@"; fi
     for storage_id in "$@"; do
-        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
-        storage_guests=$(list_boot_guests "$storage_id")
-        if [ -z "$storage_guests" ]; then
-            report_inactive_storage "$storage_id"
-            continue
-        fi
-        checked_storages="${checked_storages:-} $storage_id"
-        failed --fault "storage.active|id=$storage_id" "storage $storage_id is not active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
-            help "These guests use the storage and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
+        if has_storage_state "$storage_id" 'inactive|0'; then report_inactive_storage "$storage_id"; fi
     done
+    if [ -n "${has_storage_status:-}" ]; then record_tested 'storages'; fi
 }
 
-# report_inactive_storage ID: reports a fault if it has disks of this node's guests. Otherwise it gets a note: it may be
-# a removable disk, or belong to other nodes.
+# report_inactive_storage ID: reports a fault if this node's guests need it. If no job does either, it gets a note: it
+# may be a removable disk, or belong to other nodes.
 report_inactive_storage() {
+    storage_guests=$(list_boot_guests "$1")
     disk_owners=$(list_attached_disks "$node" '*' |
         awk -v storage="$1:" '
             { guest = $2; volume = $6 }
             index(volume, storage) == 1 && !seen[guest]++ { printf "%s ", guest }')
-    if [ -z "$disk_owners" ]; then
-        note "also: ""storage $1 is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $1 --nodes NODE,NODE"
-    else
+    if [ -n "$storage_guests" ]; then
+        failed --fault "storage.active|id=$1" "storage $1 is not active on this node" found "$(print_storage_status "$1")" \
+            help "These guests use the storage and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
+    elif [ -n "$disk_owners" ]; then
         fail_or_warn health --fault "health.inactive|id=$1" "storage $1 is inactive on this node, but has disks of these guests: ${disk_owners% }" '' \
             'They cannot start. Repair the storage; for the cause, see: pvesm status'
+    elif ! is_word "$1" "${backup_storages:-}"; then
+        note "also: ""storage $1 is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $1 --nodes NODE,NODE"
     fi
+}
+
+# print_storage_status ID: prints the storage's line of $storages_now, and pvesm's warnings about it.
+print_storage_status() {
+    printf '%s\n' "$storages_now" | grep -w -F -e "$1"
 }
 
 # read_storage_states ID...: sets $storages_now, unless pvesm has already answered. It lists all storages at once.
@@ -4644,7 +4990,7 @@ is_as_packaged() {
 
 # ---------------------------------------------------------------------------
 # The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
-# CHAPTER time-source a716208b523ec331c0452c799fbb46b3c997ace467e22b8f51f71c175987b118
+# CHAPTER time-source 61ef2090b7473503e6781587d2fde1047986a96614d70533999e31ee3acc2f20
 
 # shellcheck disable=SC2016 # for awk
 awk_time_rejections='
@@ -4697,29 +5043,66 @@ function print_rejection(server, state, reach) {
 }
 '
 
-# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that has no source, or is far off.
-# Without described servers the former is only a note. A "server" is one of the described servers, so its own clock
-# counts as a source. A "relay" is one too, but should get its time from outside the cluster.
+# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that has no source, or is far off. A
+# single node needs a source only if its description names one. A "server" is one of the described servers, so its own
+# clock counts as a source. A "relay" is one too, but should get its time from outside the cluster.
 expect_time_source() {
-    if [ "$phase" != want ]; then return 0; fi
-    time_role=$2
     # In check, chrony may not have the described servers yet.
-    if [ "$call" = check ]; then return 0; fi
+    if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
+    time_role=$2
     look_at_unit "$1"
     if [ "$unit_active" != active ] || ! command -v chronyc >/dev/null; then
-        if [ "$time_role" != undescribed ]; then note "also: "'The time source is not tested, because that needs a running chrony.'; fi
-    elif [ "$time_role" = undescribed ]; then
-        has_time_source || note "also: "'chrony has no working time source. Name a time server, or one of the nodes, in [time] servers.'
-        expect_corrected_clock
-        note_failed_queries
-    elif has_time_source || wait_for_time_source; then
+        expect_synchronized_kernel_clock
+    elif has_time_source || { needs_time_source && wait_for_time_source; }; then
         same 'the node has a working time source'
         expect_corrected_clock
+        record_tested 'the time source'
     elif [ "$time_role" = relay ] && may_serve_own_clock; then
         note_warning 'chrony has no working time source, and serves its own clock because of a local directive.'" $(explain_missing_time_source "$1")"
+        record_tested 'the time source'
+    elif [ "$time_role" = undescribed ]; then
+        report_missing_time_source 'The members'\'' clocks drift apart, which breaks logins, schedules and Ceph. Name a time server in [time] servers, or the first node if the site has none, and apply that.'
     else
-        fail_or_warn health --fault 'health.time' 'the node has no working time source, so its clock is not synchronized' '' "$(explain_missing_time_source "$1")"
+        report_missing_time_source "$(explain_missing_time_source "$1")"
     fi
+}
+
+# needs_time_source: returns whether time servers are described, or the node shares a cluster with another one.
+needs_time_source() {
+    if [ "$time_role" != undescribed ]; then return 0; fi
+    look_member
+    [ -n "$member_nodes" ] && [ "$member_nodes" != "$node" ]
+}
+
+# report_missing_time_source ADVICE: it is no fault in the first ten minutes, in which the server may still be booting.
+report_missing_time_source() {
+    if ! needs_time_source; then
+        note "also: "'The node has no working time source. Name a time server, or one of the nodes, in [time] servers.'
+        note_failed_queries
+    elif IFS=. read -r seconds_since_boot _ </proc/uptime && [ "$seconds_since_boot" -lt 600 ]; then
+        record_untested 'the time source (the node has just booted)'
+    else
+        fail_or_warn health --fault 'health.time' 'the node has no working time source, so its clock is not synchronized' '' "$1"
+        record_tested 'the time source'
+    fi
+}
+
+# expect_synchronized_kernel_clock: tests a time service other than chrony by the state that it gives the kernel
+# (property_get_ntp_sync in systemd's timedated.c). Only systemd-timesyncd and ntpd, which comes with ntpq, are known to
+# set that state, so only for them does "no" mean that there is no source.
+expect_synchronized_kernel_clock() {
+    look_at_unit systemd-timesyncd
+    case $(try_query timeout 30 timedatectl status):$unit_active:$(command -v ntpq) in
+        *'synchronized: yes'*)
+            same 'the node has a working time source'
+            record_tested 'the time source'
+            ;;
+        *'synchronized: no'*:active:* | *'synchronized: no'*/ntpq) report_missing_time_source 'Name a time server that answers on UDP port 123 in [time] servers. See: timedatectl status' ;;
+        *)
+            record_untested 'the time source (its service does not report it)'
+            if ! has_unanswered_query; then forget_failed_queries; fi
+            ;;
+    esac
 }
 
 # expect_corrected_clock: reports a clock that chronyd has yet to correct by more than limits.clock. After its first
@@ -4831,6 +5214,109 @@ list_time_rejections() {
         try_query timeout 10 chronyc -c -n ntpdata | sed 's/^/reply,/'
         list_time_sources | sed 's/^/source,/'
     } 2>/dev/null | awk -F , "$awk_time_rejections"
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-ask_ceph 2f79664a6fca7e7c35f0a8f6c394a82cb55653ee118b9ff03b78cc95d91a730f
+
+# ask_ceph WORD...: prints Ceph's answer; fails without one. A node has no /etc/ceph/ceph.conf until pveceph has created
+# a service on it (PVE::Ceph::Tools, setup_pve_symlinks).
+ask_ceph() {
+    [ -e /etc/pve/ceph.conf ] || return 1
+    run_query timeout 30 ceph -c /etc/pve/ceph.conf "$@" --connect-timeout 10 </dev/null && return 0
+    set -- "$?"
+    # Until it has a monitor, Ceph cannot answer, and has no objects.
+    has_ceph_monitor || accept_failed_queries
+    return "$1"
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-query_ceph 5269e01b6caaa7f95ece350c5ea7cd93fbdbe9e7786e2a7673fb75e88f5093e2
+
+# query_ceph WORD...: prints Ceph's answer as flatten_json does, or the line "silent".
+query_ceph() {
+    ask_ceph "$@" --format json | flatten_json || echo silent
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-awk_ceph_json c3a036d33f42da67a240b79fa6b6f487a02147d11fd1f9e38f62285a4005f57c
+
+# awk_ceph_json: splits each line of query_ceph into Path, whose first member is Path[2], and Value. It fails without an
+# answer.
+# shellcheck disable=SC2016 # awk text
+awk_ceph_json='
+    function or_dash(text) { return text == "" ? "-" : text }
+    $0 == "silent" { exit 1 }
+    { split($1, Path, "/"); Value = substr($0, length($1) + 2) }
+'
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_ceph_status 91d6250af2039e20f4f41b0a76a758fb5674335d54dd20d2e79e460fa9faa9be
+
+# list_ceph_status: prints "health RATING", "manager true|false", "check CODE MESSAGE" for each raised health check,
+# muted or not, and "pgs inactive|degraded|unclean|clean COUNT STATE". A stale placement group shows its last known
+# state, but no running OSD has it.
+#
+# Ceph 19.2.6 and 20.2.4 rate older cephx keys as an error (AuthMonitor::check_health). They can be rotated only after
+# all daemons are updated. If no other error counts, the rating is therefore HEALTH_WARN, and "keys old" follows it.
+list_ceph_status() {
+    query_ceph status | awk "$awk_ceph_json"'
+        function has_only_key_errors(    code, has_key_error) {
+            for (code in codes) {
+                if (check[code, "muted"] == "true" || check[code, "severity"] == "HEALTH_WARN") continue
+                if (code !~ /^AUTH_INSECURE_SERVICE_(KEY_TYPE|TICKETS)$/) return 0
+                has_key_error = 1
+            }
+            return has_key_error
+        }
+        function classify(words) {
+            if (words !~ /[+]active[+]/ || words ~ /[+]stale[+]/) return "inactive"
+            return words ~ /degraded|undersized/ ? "degraded" : words ~ /[+]clean[+]/ ? "clean" : "unclean"
+        }
+        $1 == "/health/status" { rating = Value }
+        Path[2] == "health" && Path[3] == "checks" { codes[Path[4]] = 1; check[Path[4], Path[5]] = Value }
+        $1 == "/mgrmap/available" { print "manager", Value }
+        $1 ~ /^\/health\/checks\/[^\/]*\/summary\/message$/ { print "check", Path[4], Value }
+        Path[2] == "pgmap" && Path[3] == "pgs_by_state" { field[Path[4], Path[5]] = Value; count = Path[4] + 1 }
+        END {
+            if (rating == "HEALTH_ERR" && has_only_key_errors()) print "health HEALTH_WARN\nkeys old"
+            else if (rating != "") print "health", rating
+            for (row = 0; row < count; row++)
+                print "pgs", classify("+" field[row, "state_name"] "+"), field[row, "count"], field[row, "state_name"]
+        }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-read_ceph_conf 42d83e2b90e4541e715010c19783a60e55e7d62fe6bd5a8bf3813d4737c99d6d
+
+# read_ceph_conf: prints "SECTION" for each header and "SECTION KEY VALUE" for each option; nothing without the file.
+# Keys are printed with underscores, which Ceph treats like spaces and hyphens.
+read_ceph_conf() {
+    [ -r /etc/pve/ceph.conf ] || return 0
+    # shellcheck disable=SC2016 # awk text
+    run_query awk '
+        { sub(/#.*/, ""); $1 = $1 }
+        /^\[/ {
+            gsub(/^\[| |\].*/, "")
+            section = tolower($0) == "global" ? "global" : $0
+            print section
+        }
+        section != "" && /^[a-z][a-z0-9_ -]*=/ {
+            key = value = $0
+            sub(/ ?=.*/, "", key)
+            gsub(/[ -]/, "_", key)
+            sub(/^[^=]*= ?/, "", value)
+            print section, key, value
+        }' /etc/pve/ceph.conf
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-has_ceph_monitor fbbdec4ef1a6044416dad4206aef129914f5e83614147ad5b530561e255525ac
+
+# has_ceph_monitor: returns whether any monitor has been created (PVE/API2/Ceph/MON.pm, createmon). "pveceph init"
+# writes the file, but Ceph exists only from then on.
+has_ceph_monitor() {
+    read_ceph_conf | awk '$1 ~ /^mon[.]/ || $2 == "mon_host" && NF > 2 { found = 1 } END { exit !found }'
 }
 
 # ---------------------------------------------------------------------------
@@ -4978,6 +5464,19 @@ has_guests() {
         if [ -e "$guest_config" ]; then return 0; fi
     done
     return 1
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-find_guest_node 75e8e2727b389cefd5c0ec785d14cd2346f970f3f00dcfb3dabcb54cf0d80299
+
+# find_guest_node VMID: prints the node that has the guest's configuration; nothing if there is no such guest.
+find_guest_node() {
+    for guest_config in /etc/pve/nodes/*/qemu-server/"$1.conf" /etc/pve/nodes/*/lxc/"$1.conf"; do
+        if [ -e "$guest_config" ]; then
+            guest_config=${guest_config%/*/*}
+            printf '%s\n' "${guest_config##*/}"
+        fi
+    done
 }
 
 # ---------------------------------------------------------------------------
@@ -5130,6 +5629,27 @@ read_ha_status() {
 # get_ha_status PATH: prints a value of the manager's status.
 get_ha_status() {
     read_ha_status | select_value "$1"
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-read_ha_services e42869c03667546a330b4c793f0f4143cf819f1b12a823c572acead0599c013e
+
+# read_ha_services: prints "SID NODE STATE TARGET UID" for each resource that the manager tracks, with "-" for a value
+# that is not set. It fails like read_ha_status.
+read_ha_services() {
+    ha_status_lines=$(read_ha_status) || return 1
+    printf '%s\n' "$ha_status_lines" | awk '
+        function get(sid, key) { return (sid, key) in value ? value[sid, key] : "-" }
+        split($1, path, "/") == 4 && path[2] == "service_status" && $2 != "null" {
+            if (!seen[path[3]]++) sids[++count] = path[3]
+            value[path[3], path[4]] = $2
+        }
+        END {
+            for (number = 1; number <= count; number++) {
+                sid = sids[number]
+                print sid, get(sid, "node"), get(sid, "state"), get(sid, "target"), get(sid, "uid")
+            }
+        }'
 }
 
 # ---------------------------------------------------------------------------
@@ -5904,11 +6424,16 @@ is_shared_by_api() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-read_replication_jobs d9f86e084874ca7418b556697ef117ec7843b925d29c5132982973ea3eef3be4
+# CHAPTER shared-read_replication_jobs cb7bf9320ac4f58d7b85388d128fa061f39a02af0688ff40380d282d19b2f3c7
 
-# read_replication_jobs: prints "JOB VMID TARGET" for each replication job (PVE::ReplicationConfig).
+# read_replication_jobs [enabled]: prints "JOB VMID TARGET" for each replication job, or only for the enabled ones
+# (PVE::ReplicationConfig).
 read_replication_jobs() {
-    read_sections /etc/pve/replication.cfg | awk '$3 == "target" { print $1, substr($1, 1, index($1, "-") - 1), $4 }'
+    [ -s /etc/pve/replication.cfg ] || return 0
+    read_sections /etc/pve/replication.cfg | awk -v only_enabled="${1:-}" '
+        $3 == "target" { jobs[++count] = $1; record[$1] = $1 " " substr($1, 1, index($1, "-") - 1) " " $4 }
+        $3 == "disable" && $4 ~ /^(1|yes|on|true)$/ && only_enabled != "" { is_omitted[$1] = 1 }
+        END { for (i = 1; i <= count; i++) if (!(jobs[i] in is_omitted)) print record[jobs[i]] }'
 }
 
 # ---------------------------------------------------------------------------
@@ -5923,7 +6448,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet d90ed82d64b8d9d64c48cf8b6d1c9d8daa72dd34c1b7696a0562431348c55441
+# RUNTIME 0.17.0 etcnet 7da4d6b01088b29a125e15a9b85fa98bcee6df1678ba3c4975d848d3e59c585b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9084,6 +9609,7 @@ run_described_state() {
     if [ "$call" = apply ]; then begin_changes; fi
     phase=want
     run_steps
+    print_closing_notes
     subtest_end
     out "1..$top"
     if [ "$call" = apply ]; then
@@ -9286,6 +9812,45 @@ uses_plan() {
 # is_only_reading: returns whether this is check, verify, or the test of the requirements, which all change nothing.
 is_only_reading() {
     [ "${phase:-}" = need ] || [ "${call:-}" = check ] || [ "${call:-}" = verify ]
+}
+
+# --- The notes before the last line of apply and verify. They state the limits of the verdict
+#
+# An area is a few words, such as "backup jobs". The lists have ", " before each item.
+
+# record_tested AREA: notes that this run has tested the area, unless a query of the current step has failed.
+record_tested() {
+    if [ -n "${unanswered_step:-}" ] || has_unanswered_query; then
+        record_untested "$1"
+        return 0
+    fi
+    case "${tested_areas:-}, " in *", $1, "*) ;; *) tested_areas="${tested_areas:-}, $1" ;; esac
+}
+
+# record_untested TEXT: notes an area that exists on this node, but that this run cannot test.
+record_untested() {
+    case "${untested_areas:-}, " in *", $1, "*) ;; *) untested_areas="${untested_areas:-}, $1" ;; esac
+}
+
+# add_closing_note TEXT: adds a sentence about something that is no fault, but that the verdict must not hide.
+add_closing_note() {
+    closing_notes=${closing_notes:-}$1$line_break
+}
+
+# print_closing_notes: outputs them as comments that start with "closing: ". If verify follows, it does so instead.
+print_closing_notes() {
+    if [ "$call" = check ] || [ -n "${verify_follows:-}" ]; then return 0; fi
+    if [ "$call" = verify ] && [ -z "$only$from" ]; then
+        out "    # closing: ""Tested: the described settings${tested_areas:-}."
+    fi
+    if [ "$call" = verify ] && [ -n "${untested_areas:-}" ]; then
+        out "    # closing: ""Not tested: ${untested_areas#, }."
+    fi
+    while IFS= read -r closing_note; do
+        if [ -n "$closing_note" ]; then out "    # closing: $closing_note"; fi
+    done <<END
+${closing_notes:-}
+END
 }
 
 # --- The receipt: the results of a run, for the workstation. It contains no diffs and no command output
@@ -9700,14 +10265,15 @@ convert_tap_to_text() {
             put(sprintf("  %-7s %-13s ", word, step), text)
             rows++
         }
-        # end TEXT: prints the summary rows, then TEXT.
-        function end(text) {
+        # end TEXT: prints the summary rows and the closing notes, then TEXT.
+        function end(text,    i) {
             if (done_steps != "") put("  done    ", substr(done_steps, 3))
             if (ok_steps != "") put("  ok      ", substr(ok_steps, 3))
             if (rows || done_steps != "" || ok_steps != "") put("", "")
             if (is_cut && call != "rollback") put("", ENVIRON["all"])
+            for (i = 1; i <= closing_count; i++) put("", closing[i])
             put("", text)
-            rows = is_cut = done_steps = ok_steps = ""
+            rows = closing_count = is_cut = done_steps = ok_steps = ""
         }
         # Returns the first word of the row for this result, or "" if it needs none.
         function choose_word(what, how) {
@@ -9730,6 +10296,7 @@ convert_tap_to_text() {
         TapKind == "subtest" { step = TapStep; names = warned = ""; is_step_ok = 1; next }
         TapKind == "note" && sub(/^[.][.][.] /, "", TapText) { row("...", TapText); next }
         TapKind == "note" && sub(/^also: /, "", TapText) { row("also", TapText) }
+        TapKind == "note" && form != "tap" && sub(/^closing: /, "", TapText) { closing[++closing_count] = TapText }
         TapKind == "note" && TapText == "guard: reverted" { names = "" }
         TapKind == "point" {
             what = TapText; how = TapReason; word = has_found = ""
@@ -17115,6 +17682,14 @@ need_database_log() {
     need --fault 'cluster.log' 'changes to /etc/pve are not being saved on this node'\''s disk' \
         'changes to /etc/pve are saved on this node'\''s disk' 'pmxcfs is writing to a deleted write-ahead log (config.db-wal). First make a copy: cp -r /etc/pve /root/etc-pve; then restart pmxcfs: systemctl restart pve-cluster; then copy back any missing files.'' ''In a cluster, repair one node at a time, while the others are up.' \
         test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
+}
+
+# have_all_nodes_joined: returns whether every described node is a member.
+have_all_nodes_joined() {
+    look_member
+    for other in $other_nodes; do
+        is_word "${other%%=*}" "$member_nodes" || return 1
+    done
 }
 
 # look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while

@@ -1673,9 +1673,14 @@ is_shared_by_api() {
         flatten_json | grep -q -x -E -e '/shared (1|true)'
 }
 
-# read_replication_jobs: prints "JOB VMID TARGET" for each replication job (PVE::ReplicationConfig).
+# read_replication_jobs [enabled]: prints "JOB VMID TARGET" for each replication job, or only for the enabled ones
+# (PVE::ReplicationConfig).
 read_replication_jobs() {
-    read_sections /etc/pve/replication.cfg | awk '$3 == "target" { print $1, substr($1, 1, index($1, "-") - 1), $4 }'
+    [ -s /etc/pve/replication.cfg ] || return 0
+    read_sections /etc/pve/replication.cfg | awk -v only_enabled="${1:-}" '
+        $3 == "target" { jobs[++count] = $1; record[$1] = $1 " " substr($1, 1, index($1, "-") - 1) " " $4 }
+        $3 == "disable" && $4 ~ /^(1|yes|on|true)$/ && only_enabled != "" { is_omitted[$1] = 1 }
+        END { for (i = 1; i <= count; i++) if (!(jobs[i] in is_omitted)) print record[jobs[i]] }'
 }
 
 # list_replication_targets VMID: prints the nodes that the guest's disks are replicated to.

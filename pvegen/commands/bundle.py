@@ -26,7 +26,8 @@ from pvegen.comparison.stale_build import (
     warn_of_stale_build,
 )
 from pvegen.messages.catalogue import format_message
-from pvegen.output.manifest import MANIFEST
+from pvegen.messages.errors import print_error
+from pvegen.output.manifest import MANIFEST, Manifest
 
 
 class _BundleFile(NamedTuple):
@@ -99,6 +100,8 @@ def write_bundles(
 
     paths = [Path(place) if is_file_name else Path(place) / f"{bundle.cluster}.tar" for bundle in bundles]
     manifests = [read_manifest(bundle.cluster, bundle.files) for bundle in bundles]
+    for manifest in filter(_lacks_time_servers, manifests):
+        print_error(format_bundle_message("no_time_servers", cluster=manifest.cluster, first=manifest.scripts[0].node))
     commits = list(map(find_commit, manifests, folders, strict=True)) if key else []
     seals = seal_bundles(bundles, seal_from, prompts=seal) if seal or seal_from else []
     sealed_files = {one.cluster: one.data for one in seals if one.data}
@@ -123,6 +126,13 @@ def write_bundles(
     if seals:
         print_keys(seals)
     return 0
+
+
+def _lacks_time_servers(manifest: Manifest) -> bool:
+    """Returns whether several nodes would have no time source at a site without internet."""
+    return (
+        len(manifest.scripts) > 1 and manifest.stated is not None and not manifest.stated.get("time", {}).get("servers")
+    )
 
 
 def _is_bundle_filename(place: str) -> bool:

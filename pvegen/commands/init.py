@@ -120,7 +120,7 @@ def _prompt_for_cluster_settings() -> dict[str, str]:
                 raise click.BadParameter(problem)
             return value
 
-        default = InitAnswers(given)[name]
+        default = InitAnswers(given).offer_answer(name)
         question = questions[name] if default else f"{questions[name]}; {questions[name + '_optional']}"
         given[name] = click.prompt(
             question, default=default, show_default=bool(default), value_proc=validate_answer, err=True

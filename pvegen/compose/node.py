@@ -168,6 +168,7 @@ def plan_health_step(view: View, target: Target, node: NodeView) -> Step:
     values = {
         "own_pools": " ".join(own_pools),
         "other_mount_points": " ".join(sorted(other_mount_points)),
+        "network_manager": target.network["manager"],
         "chrony_unit": _get_chrony_unit(target),
         "time_role": _get_time_role(view, node),
     }

@@ -1,5 +1,5 @@
-# Prints the failures, tasks and warnings in the files NODE.output, which have the TAP output of node scripts. A finding
-# that several nodes share is printed once. It follows awk_tap.
+# Prints the failures, tasks, warnings and closing notes in the files NODE.output, which have the TAP output of node
+# scripts. A finding that several nodes share is printed once. It follows awk_tap.
 
 FNR == 1 {
     end_finding()
@@ -13,14 +13,21 @@ TapKind == "detail" && Finding != "" { add_detail() }
 { end_finding() }
 TapKind == "point" && !TapIsOk { begin_result() }
 TapKind == "note" && IsWarning && sub(/^also: /, "", TapText) && !repeats_failure(TapText) { Finding = "WARNING " TapText }
+TapKind == "note" && sub(/^closing: /, "", TapText) { Finding = TapText; IsClosing[Finding] = 1 }
 { IsWarning = TapKind == "note" && TapText == "warning" }
 TapKind == "bail" && !HasFailure { Finding = "FAILED " TapText }
 # Usage errors, and the errors of ssh and of the shell, are no TAP.
 TapKind == "" && /^[^ ]/ { Finding = $0 }
 END {
     end_finding()
-    for (Number = 1; Number <= Count; Number++) print substr(NodesOf[Findings[Number]], 3) ": " Findings[Number]
+    print_findings(0)
     if (TemporaryScript != "") print "Take scripts such as " TemporaryScript " from this bundle, not from /root."
+    print_findings(1)
+}
+
+function print_findings(are_closing,    i) {
+    for (i = 1; i <= Count; i++)
+        if ((Findings[i] in IsClosing) == are_closing) print substr(NodesOf[Findings[i]], 3) ": " Findings[i]
 }
 
 function begin_result() {

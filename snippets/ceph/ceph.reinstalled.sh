@@ -108,6 +108,17 @@ has_osd_run_here() {
     [ -d "/var/lib/ceph/osd/ceph-$1" ]
 }
 
+# expect_ceph: requires that Ceph responds, and names the OSDs that it lacks. verify also tests its health.
+expect_ceph() {
+    if [ "$phase" = need ] || ! can_use_ceph; then return 0; fi
+    report_missing_osds
+    if [ "$call" != verify ]; then return 0; fi
+    expect_working_ceph
+    for osd_id in $(printf '%s\n' "$osd_map" | awk '$1 == "osd" && $3 == "down" && $5 == "new" { print $2 }'); do
+        note "also: "{{ m("ceph.osd_unused", id=v("$osd_id")) }}
+    done
+}
+
 # report_missing_osds: names each OSD that Ceph expects on this node, but that no described disk holds and that has not
 # run since the node was installed. $described_osds has the IDs of those on the described disks.
 report_missing_osds() {

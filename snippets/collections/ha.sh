@@ -1,9 +1,8 @@
 # ---------------------------------------------------------------------------
-# The services that run HA resources, and the state of those resources.
+# The services that run HA resources, and whether HA could recover a new resource.
 # CHAPTER ha {{ digest }}
 {!# look_at_unit sets $unit_load and $unit_file to systemd's LoadState and UnitFileState. Debian enables units on
-    installation, so a disabled one was turned off there. read_ha_services prints "SID NODE STATE ...", with a SID such
-    as vm:100. $described lists the step's objects. #!}
+    installation, so a disabled one was turned off there. #!}
 
 # expect_ha_services UNIT...: reports those of these units that are turned off. It does not enable them, because a node
 # with active HA services can fence itself. The step "manager" starts the units that were not turned off.
@@ -20,19 +19,6 @@ expect_ha_services() {
     done
     leave_to_people {{ check("ha.services", node=v("$node")) }} {{ m("ha.services_todo") }} \
         {{ m("ha.services_do", units=v("$*")) }} test -z "$actual"
-}
-
-# expect_ha_resources: fails verify for each described HA resource in the state "error", which the HA manager leaves
-# only when the resource is disabled (next_state_error in PVE::HA::Manager). Any other resource gets a note.
-expect_ha_resources() {
-    if ! is_verifying; then return 0; fi
-    for failed_resource in $(read_ha_services | awk '$3 == "error" { print $1 }'); do
-        if is_word "ha/resources.cfg/${failed_resource#*:}" "$described"; then
-            failed {{ fault("ha.error", sid=v("$failed_resource")) }} help {{ m("ha.error_do", sid=v("$failed_resource")) }}
-        else
-            note "also: "{{ m("ha.error", sid=v("$failed_resource")) }}
-        fi
-    done
 }
 
 # check_new_ha_guests VMID[/FORBIDDEN-NODES[/REPLICATION-TARGETS]]...: makes a plan warn if HA could not recover a guest

@@ -6,5 +6,4 @@ step_ha() {
 {% for some in placements | default([]) | rows %}
     check_new_ha_guests {{ some }}
 {% endfor %}
-    expect_ha_resources
 }

@@ -1,22 +1,19 @@
 # ---------------------------------------------------------------------------
-# The health of ZFS pools and LVM thin pools, whether or not they are described.
+# The health of ZFS pools and LVM thin pools.
 # CHAPTER pool-health {{ digest }}
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs={{ awk("disks/vdevs") }}
 
 {!# read_fault sets $fault_id and $fault_text, and $fault_words to the number of arguments that it has used. The
-    caller puts the details of the fault into $actual. Only the step "disks" deals with described pools. #!}
+    caller puts the details of the fault into $actual. #!}
 # expect_of_pool [--fault ID TEXT] CONDITION ADVICE COMMAND...: reports a fault of a pool unless the command succeeds.
-# For a described pool, it is a manual task.
 expect_of_pool() {
     read_fault "$@"
     shift "$fault_words"
     pool_condition=$1 pool_advice=$2
     shift 2
-    if [ "$step" = disks ]; then
-        leave_to_people --fault "$fault_id" "$fault_text" "$pool_condition" {{ m("disks.healthy_todo") }} "$pool_advice" "$@"
-    elif "$@"; then
+    if "$@"; then
         same "$pool_condition"
     else
         fail_or_warn health --fault "$fault_id" "$fault_text" "$actual" "$pool_advice"

@@ -98,6 +98,7 @@ run_described_state() {
     if [ "$call" = apply ]; then begin_changes; fi
     phase=want
     run_steps
+    print_closing_notes
     subtest_end
     out "1..$top"
     if [ "$call" = apply ]; then

@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
+# Whether HA can recover its guests. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
 # CHAPTER ha-health {{ digest }}
 {!# A disk is "stranded" if no other node on which HA may start its guest has it. #!}
@@ -11,6 +11,7 @@ awk_disk_nodes={{ awk("health/disk_nodes") }}
 expect_working_ha() {
     if [ "$phase" != want ] || [ ! -s /etc/pve/ha/resources.cfg ] || ! has_ha; then return 0; fi
     if ! is_ha_suspended_by_pvegen; then report_suspended_ha; fi
+    if is_verifying; then report_ha_errors; fi
     look_member
     # A record starts with the resource, such as vm:100, and its requested state.
     recovered_guests=$(read_ha_resources | awk '$2 !~ /^(ignored|disabled)$/ { printf "%s ", substr($1, 4) }')
@@ -21,6 +22,15 @@ expect_working_ha() {
     done <<END
 $(list_stranded_disks "$node" '*' "$recovered_guests" "$member_nodes" '')
 END
+    record_tested {{ m("area.ha") }}
+}
+
+# report_ha_errors: reports each resource in the state "error", which the HA manager leaves only when the resource is
+# disabled (next_state_error in PVE::HA::Manager).
+report_ha_errors() {
+    for failed_resource in $(read_ha_services | awk '$3 == "error" { print $1 }'); do
+        failed {{ fault("ha.error", sid=v("$failed_resource")) }} help {{ m("ha.error_do", sid=v("$failed_resource")) }}
+    done
 }
 
 # is_ha_suspended_by_pvegen: returns whether update.sh or change.sh is at work. The marker of change.sh expires after a

@@ -27,6 +27,7 @@ expect_healthy_disks() {
 $used_disks
 END
     report_degraded_arrays "$used_groups"
+    record_tested {{ m("area.disks") }}
 }
 
 # list_used_disks MOUNT-POINTS: prints the records of $awk_used_disks, "KIND NAME...". It accesses no storage.

@@ -7,8 +7,15 @@ step_health() {
 {% if packages_by == "dpkg" %}
     expect_finished_packages
 {% endif %}
+{% if node_address %}
+    expect_address_at_boot {{ node_address }} {{ network_manager }}
+{% endif %}
+    expect_working_ceph
     expect_working_ha
     report_failed_guests
+    check_backup_results
+    check_replication_results
+    report_inactive_storages
     expect_time_source {{ chrony_unit }} {{ time_role }}
 {% if time_role in ("server", "relay") %}
     expect_time_serving {{ chrony_unit }}

@@ -21,6 +21,7 @@ expect_san_paths() {
     done <<END
 $san_devices
 END
+    record_tested {{ m("area.san") }}
     if is_applying; then record_san_paths "$san_devices"; fi
 }
 

@@ -5,29 +5,66 @@
 # shellcheck disable=SC2016 # for awk
 awk_time_rejections={{ awk("health/time_rejections") }}
 
-# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that has no source, or is far off.
-# Without described servers the former is only a note. A "server" is one of the described servers, so its own clock
-# counts as a source. A "relay" is one too, but should get its time from outside the cluster.
+# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that has no source, or is far off. A
+# single node needs a source only if its description names one. A "server" is one of the described servers, so its own
+# clock counts as a source. A "relay" is one too, but should get its time from outside the cluster.
 expect_time_source() {
-    if [ "$phase" != want ]; then return 0; fi
-    time_role=$2
     # In check, chrony may not have the described servers yet.
-    if [ "$call" = check ]; then return 0; fi
+    if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
+    time_role=$2
     look_at_unit "$1"
     if [ "$unit_active" != active ] || ! command -v chronyc >/dev/null; then
-        if [ "$time_role" != undescribed ]; then note "also: "{{ m("health.time_untested") }}; fi
-    elif [ "$time_role" = undescribed ]; then
-        has_time_source || note "also: "{{ m("health.time_undescribed") }}
-        expect_corrected_clock
-        note_failed_queries
-    elif has_time_source || wait_for_time_source; then
+        expect_synchronized_kernel_clock
+    elif has_time_source || { needs_time_source && wait_for_time_source; }; then
         same {{ m("health.time") }}
         expect_corrected_clock
+        record_tested {{ m("area.time") }}
     elif [ "$time_role" = relay ] && may_serve_own_clock; then
         note_warning {{ m("health.time_fallback") }}" $(explain_missing_time_source "$1")"
+        record_tested {{ m("area.time") }}
+    elif [ "$time_role" = undescribed ]; then
+        report_missing_time_source {{ m("health.time_undescribed_do") }}
     else
-        fail_or_warn health {{ fault("health.time") }} '' "$(explain_missing_time_source "$1")"
+        report_missing_time_source "$(explain_missing_time_source "$1")"
     fi
+}
+
+# needs_time_source: returns whether time servers are described, or the node shares a cluster with another one.
+needs_time_source() {
+    if [ "$time_role" != undescribed ]; then return 0; fi
+    look_member
+    [ -n "$member_nodes" ] && [ "$member_nodes" != "$node" ]
+}
+
+# report_missing_time_source ADVICE: it is no fault in the first ten minutes, in which the server may still be booting.
+report_missing_time_source() {
+    if ! needs_time_source; then
+        note "also: "{{ m("health.time_undescribed") }}
+        note_failed_queries
+    elif IFS=. read -r seconds_since_boot _ </proc/uptime && [ "$seconds_since_boot" -lt 600 ]; then
+        record_untested {{ m("area.time_booted") }}
+    else
+        fail_or_warn health {{ fault("health.time") }} '' "$1"
+        record_tested {{ m("area.time") }}
+    fi
+}
+
+# expect_synchronized_kernel_clock: tests a time service other than chrony by the state that it gives the kernel
+# (property_get_ntp_sync in systemd's timedated.c). Only systemd-timesyncd and ntpd, which comes with ntpq, are known to
+# set that state, so only for them does "no" mean that there is no source.
+expect_synchronized_kernel_clock() {
+    look_at_unit systemd-timesyncd
+    case $(try_query timeout 30 timedatectl status):$unit_active:$(command -v ntpq) in
+        *'synchronized: yes'*)
+            same {{ m("health.time") }}
+            record_tested {{ m("area.time") }}
+            ;;
+        *'synchronized: no'*:active:* | *'synchronized: no'*/ntpq) report_missing_time_source {{ m("health.time_other_do") }} ;;
+        *)
+            record_untested {{ m("area.time_unknown") }}
+            if ! has_unanswered_query; then forget_failed_queries; fi
+            ;;
+    esac
 }
 
 {!# The fifth value of "chronyc -c tracking" is the remaining correction in seconds. #!}

@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
+# Whether this node's backup jobs can succeed, and their results, from the scheduler's state files and the task logs.
 # CHAPTER backup-results {{ digest }}
 {!# read_json prints a line "PATH VALUE" for each value, such as "/state started". A UPID is the ID of a Proxmox VE
     task. jobs/backup_guests.awk defines the records of list_backup_guests. #!}
@@ -8,41 +8,35 @@
 awk_backup_guests={{ awk("jobs/backup_guests") }}
 
 # shellcheck disable=SC2016 # awk text
+awk_vzdump_defaults={{ awk("jobs/vzdump_defaults") }}
+
+# shellcheck disable=SC2016 # awk text
 awk_backup_failure={{ awk("jobs/backup_failure") }}
 
-# check_undescribed_backups: reports failed backup jobs, unless the step "backup" does. It starts no process on a node
-# without jobs and guests.
-check_undescribed_backups() {
-    if [ "$phase" != want ] || is_word backup "$step_names"; then return 0; fi
-    for backup_subject in /etc/pve/jobs.cfg /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; do
-        if [ -s "$backup_subject" ]; then
-            check_backup_results
-            return 0
-        fi
-    done
-}
-
-# check_backup_results: reports the jobs that have left guests of this node without a backup, and those that name a
-# missing guest. verify also names the guests that are in no job.
+# check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a backup.
+# It starts no process on a node without jobs and guests.
 check_backup_results() {
-    if [ "$phase" != want ]; then return 0; fi
+    if [ "$phase" != want ] || ! has_backup_subjects; then return 0; fi
     while read -r backup_record backup_job backup_fields; do
         # shellcheck disable=SC2086 # split into words
-        case $backup_record:$call in
-            missing:*) note_warning {{ m("backup.missing_guest", id=v("$backup_job"), guest=v("$backup_fields")) }} ;;
-            job:*) check_backup_job "$backup_job" $backup_fields ;;
-            unsaved:verify) note "also: "{{ m("backup.no_job", guests=v("$backup_fields")) }} ;;
+        case $backup_record in
+            missing) report_missing_backup_guest "$backup_job" "$backup_fields" ;;
+            job) check_backup_job "$backup_job" $backup_fields ;;
+            storage) expect_backup_storage "$backup_job" "$backup_fields" ;;
+            empty) add_closing_note {{ m("backup.no_guest", id=v("$backup_job")) }} ;;
+            unsaved) add_closing_note {{ m("backup.no_job", count=v("$backup_job"), guests=v("$backup_fields")) }} ;;
         esac
     done <<END
 $(list_backup_guests)
 END
 }
 
-# has_job_without_hook STORAGE: returns whether an enabled job saves guests of this node there, and runs no hook script.
-# A hook script can enable the storage before the job activates it (new in PVE::VZDump).
-has_job_without_hook() {
-    if grep -q -s -e '^script:[[:space:]]*[^[:space:]]' /etc/vzdump.conf; then return 1; fi
-    list_backup_guests | awk -v target="storage=$1" '$1 == "unhooked" && $3 == target { found = 1 } END { exit !found }'
+# has_backup_subjects: returns whether the cluster has named jobs, or this node has guests.
+has_backup_subjects() {
+    for backup_subject in /etc/pve/jobs.cfg "/etc/pve/nodes/$node"/*/[1-9]*.conf; do
+        if [ -s "$backup_subject" ]; then return 0; fi
+    done
+    return 1
 }
 
 # list_backup_guests: prints records such as "missing ID VMID" and "job ID TARGET SELECTION GUEST...".
@@ -52,12 +46,23 @@ list_backup_guests() {
         read_user_entries | grep -a -e '^pool:'
         read_sections /etc/pve/jobs.cfg
         list_cron_jobs | awk "$awk_sections"'{ print "vzdump.cron", SectionType, Key, Value }'
-    } | awk -v Node="$node" "$awk_backup_guests"
+    } | awk -v Node="$node" -v Defaults=/etc/vzdump.conf "$awk_vzdump_defaults$awk_backup_guests"
+}
+
+# report_missing_backup_guest ID VMID: reports a guest that makes each run of the job fail. A described job may name a
+# guest that has yet to be created, for which the record of references has the identity "none".
+report_missing_backup_guest() {
+    if query_file "$guest_record" | grep -q -e "^job/[^ :]* $2 none "; then
+        note_warning {{ m("backup.missing_guest", id=v("$1"), guest=v("$2")) }}". "{{ m("backup.missing_guest_do") }}
+    else
+        report_job_failure {{ fault("backup.missing_guest", id=v("$1"), guest=v("$2")) }} '' {{ m("backup.missing_guest_do") }}
+    fi
 }
 
 # check_backup_job ID TARGET SELECTION GUEST...: reports the guests that the job has failed to save. The jobs of
 # vzdump.cron have no state, and so no result.
 check_backup_job() {
+    record_tested {{ m("area.backups") }}
     report_stalled_backup "$1"
     backup_failure=$(print_backup_failure "$@")
     if [ -z "$backup_failure" ]; then return 0; fi
@@ -90,5 +95,5 @@ print_backup_failure() {
         read_json "$backup_state"
         query_file /var/log/pve/tasks/index.1 /var/log/pve/tasks/index | grep -a -F -e :vzdump:
     } | awk -v Target="$backup_target" -v Selection="$backup_selection" -v Guests="$*" \
-        -v Logs=/var/log/pve/tasks -v Defaults=/etc/vzdump.conf "$awk_backup_failure"
+        -v Logs=/var/log/pve/tasks -v Defaults=/etc/vzdump.conf "$awk_vzdump_defaults$awk_backup_failure"
 }

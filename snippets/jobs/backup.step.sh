@@ -24,8 +24,4 @@ step_backup() {
 {% for file in files %}
     want_named_file {{ file.object }} {{ file.kind }} {{ file.path }}
 {% endfor %}
-    check_backup_results
-{% if storages %}
-    expect_backup_storages {{ storages }}
-{% endif %}
 }

@@ -8,7 +8,8 @@
 #   Selection   which guests it saves: "pool=NAME", "vmid=LIST", or "exclude=LIST" for all others
 #   Guests      those of them that are on this node, separated by spaces. A log need not name them
 #   Logs        the directory of the task logs
-#   Defaults    the path of vzdump.conf
+#
+# It follows vzdump_defaults.awk.
 
 /^\// { State[substr($1, 2)] = substr($0, length($1) + 2) }
 /^UPID:/ { Tasks[++TaskCount] = $1; Status[$1] = substr($0, length($1 $2) + 3) }
@@ -43,14 +44,6 @@ function read_command(upid,    path, line, command) {
 function get_argument(command, option) {
     if (!match(command, " --" option " [^ ]+")) return ""
     return substr(command, RSTART + length(option) + 4, RLENGTH - length(option) - 4)
-}
-
-# Follows read_vzdump_defaults and get_storage_param in PVE::VZDump.
-function read_default_target(    line, fields, values) {
-    while ((getline line < Defaults) > 0) if (split(line, fields, /[: \t]+/) > 1) values[fields[1]] = fields[2]
-    close(Defaults)
-    if ("storage" in values) return "storage=" values["storage"]
-    return "dumpdir" in values ? "dumpdir=" values["dumpdir"] : "storage=local"
 }
 
 function get_target(command) {
@@ -105,8 +98,6 @@ function list_unsaved_guests(    guests, count, unsaved, i) {
 }
 
 function print_failure(    upid, status) {
-    DefaultTarget = read_default_target()
-    if (Target == "storage=") Target = DefaultTarget
     upid = State["upid"]
     if (State["state"] == "starting") upid = find_previous_run(State["time"])
     if (State["state"] == "started" && !(upid in Status)) {

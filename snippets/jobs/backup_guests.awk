@@ -1,4 +1,5 @@
-# Matches the backup jobs with the guests (get_included_guests in PVE::VZDump). The input, in this order:
+# Matches the backup jobs with the guests (get_included_guests in PVE::VZDump). It follows vzdump_defaults.awk.
+# The input, in this order:
 #   /PATH                    the configuration file of each guest in the cluster
 #   pool:NAME:COMMENT:VMIDS  the pools of user.cfg
 #   ID vzdump [KEY VALUE]    the jobs, from read_sections
@@ -6,8 +7,10 @@
 # It prints, for the enabled jobs that run on Node:
 #   missing ID VMID                   for each guest that a job names, but that does not exist
 #   job ID TARGET SELECTION GUESTS    for each job that has guests on Node; backup_failure.awk explains the fields
-#   unhooked ID TARGET                for each of those that has no hook script
-#   unsaved - GUESTS                  once, if Node has guests that none of them saves and no job excludes
+#   storage STORAGE USE               once for each storage of those jobs. USE is "hooked" if each of them has a hook
+#                                     script, and otherwise "used". It is "idle" if only other jobs write to it
+#   empty ID                          for each job that selects no guest of the cluster
+#   unsaved COUNT GUESTS              once, if Node has guests that none of them saves and no job excludes
 
 function add_guest(path,    parts, depth, guest, i) {
     depth = split(path, parts, "/")
@@ -40,7 +43,7 @@ function get_selection(job) {
 
 function get_target(job) {
     if (get_option(job, "dumpdir") != "") return "dumpdir=" get_option(job, "dumpdir")
-    return "storage=" get_option(job, "storage")
+    return get_option(job, "storage") != "" ? "storage=" get_option(job, "storage") : DefaultTarget
 }
 
 function is_included(guest, job) {
@@ -56,21 +59,42 @@ function print_missing_guests(job,    guests, count, i) {
     for (i = 1; i <= count; i++) if (!(guests[i] in Exists)) print "missing", JobIds[job], guests[i]
 }
 
+# A hook script runs before the job activates its storage, and may start or enable it (new in PVE::VZDump).
+function add_storage(job, has_guests,    storage, is_hooked) {
+    storage = get_target(job)
+    if (!sub(/^storage=/, "", storage)) return
+    is_hooked = get_option(job, "script") DefaultScript != ""
+    if (is_hooked && !has_guests) return
+    if (!(storage in StorageUse)) {
+        Storages[++StorageCount] = storage
+        StorageUse[storage] = "idle"
+    }
+    if (has_guests && StorageUse[storage] != "used") StorageUse[storage] = is_hooked ? "hooked" : "used"
+}
+
+function selects_any_guest(job,    guest) {
+    for (guest in Exists) if (is_included(guest, job)) return 1
+    return 0
+}
+
 function print_job(job,    guests, i) {
     for (i = 1; i <= OwnCount; i++) {
         if (!is_included(OwnGuests[i], job)) continue
         IsSaved[OwnGuests[i]] = 1
         guests = guests " " OwnGuests[i]
     }
-    if (guests == "") return
-    print "job", JobIds[job], get_target(job), get_selection(job) guests
-    if (get_option(job, "script") == "") print "unhooked", JobIds[job], get_target(job)
+    add_storage(job, guests != "")
+    if (guests != "") print "job", JobIds[job], get_target(job), get_selection(job) guests
+    else if (!selects_any_guest(job)) print "empty", JobIds[job]
 }
 
-function print_unsaved_guests(    guests, i) {
-    for (i = 1; i <= OwnCount; i++)
-        if (!(OwnGuests[i] in IsSaved) && !is_listed(OwnGuests[i], Exclusions)) guests = guests ", " OwnGuests[i]
-    if (guests != "") print "unsaved -", substr(guests, 3)
+# Only the first ten are named.
+function print_unsaved_guests(    guests, count, i) {
+    for (i = 1; i <= OwnCount; i++) {
+        if (OwnGuests[i] in IsSaved || is_listed(OwnGuests[i], Exclusions)) continue
+        if (++count <= 11) guests = guests ", " (count <= 10 ? OwnGuests[i] : "...")
+    }
+    if (count) print "unsaved", count, substr(guests, 3)
 }
 
 function add_option(key,    value, i) {
@@ -82,12 +106,13 @@ function add_option(key,    value, i) {
     if (key == "exclude") Exclusions = Exclusions "," value
 }
 
-function print_records(    job) {
+function print_records(    job, i) {
     for (job = 1; job <= JobCount; job++) {
         if (!runs_here(job)) continue
         print_missing_guests(job)
         print_job(job)
     }
+    for (i = 1; i <= StorageCount; i++) print "storage", Storages[i], StorageUse[Storages[i]]
     print_unsaved_guests()
 }
 

@@ -15,7 +15,9 @@ step_manager() {
     expect_own_certificate {{ address }}
     expect_logins
 {% endif %}
-    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
     report_orphaned_guests
-    check_undescribed_backups
+    record_tested {{ m("area.services") }}
+{% if others %}
+    record_tested {{ m("area.cluster") }}
+{% endif %}
 }

@@ -51,14 +51,6 @@ in_its_cluster() {
     return 1
 }
 
-# have_all_nodes_joined: returns whether every described node is a member.
-have_all_nodes_joined() {
-    look_member
-    for other in $other_nodes; do
-        is_word "${other%%=*}" "$member_nodes" || return 1
-    done
-}
-
 # await_ceph_storage ID COMMAND...: runs a command that may report a task about this storage. A storage on the cluster's
 # own Ceph may need the services of the nodes that have yet to join.
 await_ceph_storage() {

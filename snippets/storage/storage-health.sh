@@ -3,7 +3,7 @@
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
 # CHAPTER storage-health {{ digest }}
-{!# A line of that output starts like "local dir active". $described lists the step's objects, as storage/ID.
+{!# A line of that output starts like "local dir active".
     $awk_sections sets SectionId, Key and Value for each option of storage.cfg. #!}
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
@@ -12,7 +12,7 @@ expect_usable_storage() {
     if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
-        actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
+        actual=$(print_storage_status "$1")
         leave_to_people {{ check("storage.active", id=v("$1")) }} {{ m("storage.active_todo") }} {{ m("storage.active_do") }} \
             has_storage_state "$1" 'active|1'
     fi
@@ -24,64 +24,80 @@ expect_usable_storage() {
         accepts_writes "$storage_directory"
 }
 
-# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
-expect_backup_storages() {
+# expect_backup_storage ID used|hooked|idle: makes verify test a storage that this node's enabled backup jobs write to.
+# It is "idle" if they have no guest here, and then it must only exist. See new and storage_info in PVE::VZDump.
+expect_backup_storage() {
     if ! is_verifying; then return 0; fi
-    read_storage_states "$@"
-    for storage_id in "$@"; do
-        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
-            expect_usable_storage "$storage_id" is-written
-        elif is_disabled_storage "$storage_id" && has_job_without_hook "$storage_id"; then
-            report_job_failure {{ fault("storage.disabled_target", id=v("$storage_id")) }} '' \
-                {{ m("storage.disabled_target_do", id=v("$storage_id")) }}
-        elif read_storages | cut -d ' ' -f 1 | grep -q -x -F -e "$storage_id"; then
-            # A hook script may enable it for the job, or this node may have no guests.
-            note "also: "{{ m("storage.disabled_target", id=v("$storage_id")) }}
-        else
-            failed {{ fault("storage.missing_target", id=v("$storage_id")) }} help {{ m("storage.missing_target_do") }}
+    target_state=$(judge_backup_storage "$1")
+    if [ "$2" = idle ] && [ "$target_state" != missing ]; then return 0; fi
+    if [ "$target_state" = enabled ]; then
+        read_storage_states "$1"
+        if has_storage_state "$1" 'active|1'; then
+            expect_usable_storage "$1" is-written
+            return 0
         fi
-    done
+    fi
+    backup_storages="${backup_storages:-} $1"
+    case $2:$target_state in
+        hooked:*) record_untested {{ m("area.backups_hooked", id=v("$1")) }} ;;
+        *:missing) report_job_failure {{ fault("storage.missing_target", id=v("$1")) }} '' {{ m("storage.missing_target_do") }} ;;
+        *:disabled)
+            report_job_failure {{ fault("storage.disabled_target", id=v("$1")) }} '' {{ m("storage.disabled_target_do", id=v("$1")) }}
+            ;;
+        *:unfit) report_job_failure {{ fault("storage.unfit_target", id=v("$1")) }} '' {{ m("storage.unfit_target_do") }} ;;
+        *)
+            report_job_failure {{ fault("storage.inactive_target", id=v("$1")) }} "$(print_storage_status "$1")" \
+                {{ m("storage.inactive_target_do") }}
+            ;;
+    esac
 }
 
-# is_disabled_storage ID: returns whether it has the option "disable". pvesm also calls those of other nodes disabled.
-is_disabled_storage() {
-    read_storages | awk -v id="$1" '$1 == id && $4 == 0 { found = 1 } END { exit !found }'
+# judge_backup_storage ID: prints "missing", "disabled", "enabled", or "unfit" if it takes no backups on this node.
+judge_backup_storage() {
+    { read_storages | sed 's/^/state /' && read_sections /etc/pve/storage.cfg; } | awk -v id="$1" -v node="$node" '
+        $1 == "state" && $2 == id {
+            state = $5 == 1 ? "enabled" : "disabled"
+            if ($6 != "-" && !index("," $6 ",", "," node ",")) is_unfit = 1
+        }
+        $1 == id && $3 == "content" && $0 !~ / content .*backup/ { is_unfit = 1 }
+        END { print (state == "" ? "missing" : is_unfit ? "unfit" : state) }'
 }
 
-# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
-# a guest that starts at boot uses it. See report_inactive_storage for the others.
-report_other_storages() {
+# report_inactive_storages: makes verify test the enabled storages that no earlier step has tested.
+report_inactive_storages() {
     if ! is_verifying || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
-    set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
-        $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
+    set -- $(read_storages | awk -v checked=" local ${checked_storages:-} " '
+        $4 == 1 && !index(checked, " " $1 " ") { print $1 }')
     if [ "$#" -gt 0 ]; then read_storage_states "$@"; fi
     for storage_id in "$@"; do
-        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
-        storage_guests=$(list_boot_guests "$storage_id")
-        if [ -z "$storage_guests" ]; then
-            report_inactive_storage "$storage_id"
-            continue
-        fi
-        checked_storages="${checked_storages:-} $storage_id"
-        failed {{ fault("storage.active", id=v("$storage_id")) }} found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
-            help {{ m("storage.needed_at_boot", guests=v("${storage_guests% }")) }}
+        if has_storage_state "$storage_id" 'inactive|0'; then report_inactive_storage "$storage_id"; fi
     done
+    if [ -n "${has_storage_status:-}" ]; then record_tested {{ m("area.storages") }}; fi
 }
 
-# report_inactive_storage ID: reports a fault if it has disks of this node's guests. Otherwise it gets a note: it may be
-# a removable disk, or belong to other nodes.
+# report_inactive_storage ID: reports a fault if this node's guests need it. If no job does either, it gets a note: it
+# may be a removable disk, or belong to other nodes.
 report_inactive_storage() {
+    storage_guests=$(list_boot_guests "$1")
     disk_owners=$(list_attached_disks "$node" '*' |
         awk -v storage="$1:" '
             { guest = $2; volume = $6 }
             index(volume, storage) == 1 && !seen[guest]++ { printf "%s ", guest }')
-    if [ -z "$disk_owners" ]; then
-        note "also: "{{ m("storage.inactive", id=v("$1")) }}
-    else
+    if [ -n "$storage_guests" ]; then
+        failed {{ fault("storage.active", id=v("$1")) }} found "$(print_storage_status "$1")" \
+            help {{ m("storage.needed_at_boot", guests=v("${storage_guests% }")) }}
+    elif [ -n "$disk_owners" ]; then
         fail_or_warn health {{ fault("health.inactive", id=v("$1"), guests=v("${disk_owners% }"), not_in_id="guests") }} '' \
             {{ m("health.inactive_do") }}
+    elif ! is_word "$1" "${backup_storages:-}"; then
+        note "also: "{{ m("storage.inactive", id=v("$1")) }}
     fi
+}
+
+# print_storage_status ID: prints the storage's line of $storages_now, and pvesm's warnings about it.
+print_storage_status() {
+    printf '%s\n' "$storages_now" | grep -w -F -e "$1"
 }
 
 # read_storage_states ID...: sets $storages_now, unless pvesm has already answered. It lists all storages at once.

@@ -83,5 +83,4 @@ step_storage() {
 {% if here %}
     expect_storages {{ here }}
 {% endif %}
-    report_other_storages
 }

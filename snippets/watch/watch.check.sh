@@ -111,10 +111,9 @@ parse_findings() {
             what = ""
             split("", text)
         }
-        # Other nodes also see a fault of the cluster, and one that names another node. Each node runs its own jobs.
+        # Other nodes also see a fault of the cluster, and one that names another node.
         function is_shared() {
-            if (id ~ /^(backup[.](last_run|stalled)|replication[.]last_runs)[|]/) return 0
-            if (id ~ /^health[.]ha_(disarmed|maintenance)/) return 1
+            if (id ~ /^(health[.]ha_(disarmed|maintenance)|ha[.]error|ceph[.]|backup[.]missing_guest|storage[.]missing_target)/) return 1
             return index(cluster_steps, " " step " ") || id ~ /^(cluster[.]in_quorum|watch[.]up|guest[.]orphaned)[|]/ ||
                 id ~ /^(links[.](work|loaded)|peers[.](authkey|clock))$/ ||
                 step ~ /^(manager|watch)$/ && others != "" && id ~ "(^|[ =])(" others ")([ |]|$)"

@@ -24,7 +24,6 @@ is_member() { true; }
 look_member() { member_nodes='pve1 pve2 pve3'; }
 package_older() { false; }
 expect_ha_services() { true; }
-expect_backup_storages() { true; }
 differs() { shift 7; echo "RUN $*$change_marks"; }
 timeout() { [ ! -e offline ] && if [ -e running ]; then echo '{"status":"running"}'; else echo '{"status":"stopped"}'; fi; }
 """

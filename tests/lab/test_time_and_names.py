@@ -9,6 +9,7 @@ from helpers.account_support import format_table
 from scripts.plan_support import apply_plan, make_plan
 
 from .conftest import MakeLab
+from .container import TIME_SOURCE
 from .descriptions import PVE
 from .node import Node
 
@@ -35,6 +36,7 @@ def test_a_node_without_nic_uses_only_the_described_time_and_dns_servers(lab: Ma
     node = nodes["pve1"]
     node.run("printf 'search example.org\\nnameserver 10.0.0.1\\n' >/etc/resolv.conf").check()
     before = node.run(f"cat {CHRONY} /etc/resolv.conf").stdout
+    node.run(["rm", TIME_SOURCE]).check()
     node.run("echo 'server 10.0.0.7' >/etc/chrony/sources.d/site.sources && systemctl restart chrony").check()
     others = list_time_sources(node)
     assert others == {"2.debian.pool.ntp.org", "10.0.0.7"}

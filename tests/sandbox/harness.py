@@ -6,6 +6,7 @@ import shlex
 import signal
 import stat
 import subprocess
+import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import TracebackType
@@ -162,6 +163,8 @@ class Sandbox(Machine):
         """Starts the node: an empty /run, a fresh network, then the enabled units in their order."""
         assert self._disk is not None and self._node is None
         words = ["nsenter", "-t", str(self._disk.pid), "-m", "--", "unshare", "-m", "-p", "-n", "-u", "-i", "--fork"]
+        # A script tolerates a missing time source for ten minutes after the boot, which must not be the test machine's.
+        words += ["-T", f"--boottime={max(0, 601 - int(time.clock_gettime(time.CLOCK_BOOTTIME)))}"]
         words += ["--kill-child", "--propagation", "private", "dash", "-c", _BOOT, "boot", self._box, self.hostname]
         self._node = Holder([*words, str(get_base_root())])
         self.pid = self._node.child()

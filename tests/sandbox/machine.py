@@ -41,7 +41,7 @@ class Machine:
 
     def _enter(self) -> list[str]:
         """Returns the prefix that runs a command inside the node."""
-        return ["nsenter", "-t", str(self.pid), "-m", "-u", "-i", "-n", "-p"]
+        return ["nsenter", "-t", str(self.pid), "-m", "-u", "-i", "-n", "-p", "-T"]
 
     def _start_session(self) -> list[str]:
         """Returns the words that run inside the node before a command that has a terminal."""

@@ -85,10 +85,11 @@ class Administrator:
                 command += " --fingerprint " + re.findall(r"[0-9A-F:]{95}", output)[0]
             self._console = name
             self._repeat_until_done(command, [name])
-        # The earlier nodes have not yet tested their connections to the later ones.
+        # The earlier nodes have not yet tested their connections to the later ones, and lack a later time server.
+        action = "apply --ask" if "time.none" in self._result.followed else "verify"
         for name in list(self._site.nodes)[:-1]:
             self._console = name
-            self._repeat_until_done(f"sh {name}.sh verify", [name])
+            self._repeat_until_done(f"sh {name}.sh {action}", [name])
 
     def _repeat_until_done(self, command: str, nodes: Sequence[str]) -> None:
         """Repeats the command until it succeeds and warns of no obstacle."""

@@ -59,6 +59,7 @@ OBSTACLES = (
     ),
     Obstacle("gateway.absent", ("net.gateway_failed", "net.gateway_silent"), "Check the cable"),
     Obstacle("dns.dead", ("net.nameserver_responds_failed",), "Start the server"),
+    Obstacle("time.none nodes.[23] target.(pve-[789]|alt-p(9|1.))", ("health.time_failed",), r"in \[time\] servers"),
     Obstacle("time.dead", ("health.time_failed",), "answer on UDP port 123"),
     Obstacle(
         "time.inaccurate",

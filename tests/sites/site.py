@@ -89,6 +89,8 @@ class Site:
         """Ends a condition for which the advice has no command."""
         if condition in SERVERS:
             self.switch.ip(f"address add {SERVERS[condition]}/24 dev sw0")
+        elif condition == "time.none":
+            self.spec = self.spec.replace(condition, "time.server")
         elif condition == "time.dead":
             for node in self.nodes.values():
                 node.setting("dead-time-servers", DEAD_TIME_SERVERS)

@@ -4,7 +4,7 @@
 # That node is the $maker. $makes is "yes" if this run applies the step; other runs only compare. $described collects
 # the names of the step's objects. The current object is $thing, and $thing_lacks is its diff. After change_thing,
 # $thing_ran is the command as text, and $thing_had the diff before it.
-# CHAPTER cluster 7d0880ac49511340cc006dd9f9cf765a095e7f9e2791017a542ea1a74f296a57
+# CHAPTER cluster 4b5d5980d96e09661124292b86e63736cbb9a87314accc470948e3cae9099af5
 
 built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
 built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
@@ -49,14 +49,6 @@ in_its_cluster() {
     if is_member; then return 0; fi
     if [ "$call" != verify ] && [ -n "$1" ]; then point ok "$1" 'SKIP checked when this node has joined the cluster'; fi
     return 1
-}
-
-# have_all_nodes_joined: returns whether every described node is a member.
-have_all_nodes_joined() {
-    look_member
-    for other in $other_nodes; do
-        is_word "${other%%=*}" "$member_nodes" || return 1
-    done
 }
 
 # await_ceph_storage ID COMMAND...: runs a command that may report a task about this storage. A storage on the cluster's

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
-# Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
+# Whether HA can recover its guests. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health 450dd9f25b8eb83e2c6f53f744e19f63ba1a42870c39e980ae63215d955d8b59
+# CHAPTER ha-health 53586337d93b8ca1895d3fa77cff85f216f643ca4c111ee096305412f6bc6f4f
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
@@ -61,6 +61,7 @@ $1 == "disk" && index(" " Guests " ", " " $3 " ") {
 expect_working_ha() {
     if [ "$phase" != want ] || [ ! -s /etc/pve/ha/resources.cfg ] || ! has_ha; then return 0; fi
     if ! is_ha_suspended_by_pvegen; then report_suspended_ha; fi
+    if is_verifying; then report_ha_errors; fi
     look_member
     # A record starts with the resource, such as vm:100, and its requested state.
     recovered_guests=$(read_ha_resources | awk '$2 !~ /^(ignored|disabled)$/ { printf "%s ", substr($1, 4) }')
@@ -71,6 +72,15 @@ expect_working_ha() {
     done <<END
 $(list_stranded_disks "$node" '*' "$recovered_guests" "$member_nodes" '')
 END
+    record_tested 'HA'
+}
+
+# report_ha_errors: reports each resource in the state "error", which the HA manager leaves only when the resource is
+# disabled (next_state_error in PVE::HA::Manager).
+report_ha_errors() {
+    for failed_resource in $(read_ha_services | awk '$3 == "error" { print $1 }'); do
+        failed --fault "ha.error|sid=$failed_resource" "HA resource $failed_resource is in the error state, and HA no longer starts or recovers it" help "Find the cause in the guest's failed tasks, and fix it. Then clear the error: ha-manager set $failed_resource --state disabled. Wait until ha-manager status shows that state. If HA has moved the guest away from its disks, move it back as in docs/cluster.md. Then request the intended state, for example: ha-manager set $failed_resource --state started"
+    done
 }
 
 # is_ha_suspended_by_pvegen: returns whether update.sh or change.sh is at work. The marker of change.sh expires after a

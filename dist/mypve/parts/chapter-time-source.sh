@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
-# CHAPTER time-source a716208b523ec331c0452c799fbb46b3c997ace467e22b8f51f71c175987b118
+# CHAPTER time-source 61ef2090b7473503e6781587d2fde1047986a96614d70533999e31ee3acc2f20
 
 # shellcheck disable=SC2016 # for awk
 awk_time_rejections='
@@ -53,29 +53,66 @@ function print_rejection(server, state, reach) {
 }
 '
 
-# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that has no source, or is far off.
-# Without described servers the former is only a note. A "server" is one of the described servers, so its own clock
-# counts as a source. A "relay" is one too, but should get its time from outside the cluster.
+# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that has no source, or is far off. A
+# single node needs a source only if its description names one. A "server" is one of the described servers, so its own
+# clock counts as a source. A "relay" is one too, but should get its time from outside the cluster.
 expect_time_source() {
-    if [ "$phase" != want ]; then return 0; fi
-    time_role=$2
     # In check, chrony may not have the described servers yet.
-    if [ "$call" = check ]; then return 0; fi
+    if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
+    time_role=$2
     look_at_unit "$1"
     if [ "$unit_active" != active ] || ! command -v chronyc >/dev/null; then
-        if [ "$time_role" != undescribed ]; then note "also: "'The time source is not tested, because that needs a running chrony.'; fi
-    elif [ "$time_role" = undescribed ]; then
-        has_time_source || note "also: "'chrony has no working time source. Name a time server, or one of the nodes, in [time] servers.'
-        expect_corrected_clock
-        note_failed_queries
-    elif has_time_source || wait_for_time_source; then
+        expect_synchronized_kernel_clock
+    elif has_time_source || { needs_time_source && wait_for_time_source; }; then
         same 'the node has a working time source'
         expect_corrected_clock
+        record_tested 'the time source'
     elif [ "$time_role" = relay ] && may_serve_own_clock; then
         note_warning 'chrony has no working time source, and serves its own clock because of a local directive.'" $(explain_missing_time_source "$1")"
+        record_tested 'the time source'
+    elif [ "$time_role" = undescribed ]; then
+        report_missing_time_source 'The members'\'' clocks drift apart, which breaks logins, schedules and Ceph. Name a time server in [time] servers, or the first node if the site has none, and apply that.'
     else
-        fail_or_warn health --fault 'health.time' 'the node has no working time source, so its clock is not synchronized' '' "$(explain_missing_time_source "$1")"
+        report_missing_time_source "$(explain_missing_time_source "$1")"
     fi
+}
+
+# needs_time_source: returns whether time servers are described, or the node shares a cluster with another one.
+needs_time_source() {
+    if [ "$time_role" != undescribed ]; then return 0; fi
+    look_member
+    [ -n "$member_nodes" ] && [ "$member_nodes" != "$node" ]
+}
+
+# report_missing_time_source ADVICE: it is no fault in the first ten minutes, in which the server may still be booting.
+report_missing_time_source() {
+    if ! needs_time_source; then
+        note "also: "'The node has no working time source. Name a time server, or one of the nodes, in [time] servers.'
+        note_failed_queries
+    elif IFS=. read -r seconds_since_boot _ </proc/uptime && [ "$seconds_since_boot" -lt 600 ]; then
+        record_untested 'the time source (the node has just booted)'
+    else
+        fail_or_warn health --fault 'health.time' 'the node has no working time source, so its clock is not synchronized' '' "$1"
+        record_tested 'the time source'
+    fi
+}
+
+# expect_synchronized_kernel_clock: tests a time service other than chrony by the state that it gives the kernel
+# (property_get_ntp_sync in systemd's timedated.c). Only systemd-timesyncd and ntpd, which comes with ntpq, are known to
+# set that state, so only for them does "no" mean that there is no source.
+expect_synchronized_kernel_clock() {
+    look_at_unit systemd-timesyncd
+    case $(try_query timeout 30 timedatectl status):$unit_active:$(command -v ntpq) in
+        *'synchronized: yes'*)
+            same 'the node has a working time source'
+            record_tested 'the time source'
+            ;;
+        *'synchronized: no'*:active:* | *'synchronized: no'*/ntpq) report_missing_time_source 'Name a time server that answers on UDP port 123 in [time] servers. See: timedatectl status' ;;
+        *)
+            record_untested 'the time source (its service does not report it)'
+            if ! has_unanswered_query; then forget_failed_queries; fi
+            ;;
+    esac
 }
 
 # expect_corrected_clock: reports a clock that chronyd has yet to correct by more than limits.clock. After its first

@@ -3,16 +3,18 @@
 # "changes" marks the parts with state-changing functions, which pvegen runtime --state-changing prints. The others
 # only read, but they choose the commands that those functions run.
 # INDEX
-#   backup-results                The results of all backup jobs on this node, described or not, from the scheduler's
+#   backup-results                Whether this node's backup jobs can succeed, and their results, from the scheduler's
 #                                 state files and the task logs
+#   boot-address                  Whether the node has its address again after a reboot
 #   bridge-filter                 Whether foreign rules, such as Docker's, drop the guests' traffic
 #   carrier                       The cables of the described NICs
+#   ceph-health                   The health of the cluster's own Ceph
 #   cluster-state        changes  Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node
 #   commands                      Required commands that only some descriptions need
 #   dhcp-nameservers              DNS servers that the description does not specify
 #   failed-guests                 Guests that should have started at boot
 #   files                changes  Files that pvegen manages entirely, and files that must not exist
-#   ha-health                     Whether HA can recover its guests, described or not
+#   ha-health                     Whether HA can recover its guests
 #   health                        The disks below the system and the enabled storages, whether or not they are described
 #   job-failures                  Failed backup and replication jobs
 #   join-storages                 The storages of a joining node
@@ -22,9 +24,10 @@
 #   network-path                  Why another node does not respond although it is up
 #   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
 #   peers                         What verify learns from the other members, with one root login to each
-#   pool-health                   The health of ZFS pools and LVM thin pools, whether or not they are described
+#   pool-health                   The health of ZFS pools and LVM thin pools
 #   quorum                        Quorum as a requirement
 #   quorum-options                Quorum options that were added to corosync.conf manually
+#   replication-results           The results of the replication jobs of this node's guests
 #   root-key             changes  Root's SSH key, which a node needs to log in to a member before it has joined
 #   root-login                    Root login over SSH
 #   san-paths            changes  The paths to the SAN devices below the enabled storages

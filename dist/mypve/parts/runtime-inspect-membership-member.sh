@@ -34,6 +34,14 @@ need_database_log() {
         test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
 }
 
+# have_all_nodes_joined: returns whether every described node is a member.
+have_all_nodes_joined() {
+    look_member
+    for other in $other_nodes; do
+        is_word "${other%%=*}" "$member_nodes" || return 1
+    done
+}
+
 # look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
 # pmxcfs is down. It also sets the variables of load_corosync_conf.
 look_member() {

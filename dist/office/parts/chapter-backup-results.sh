@@ -1,11 +1,12 @@
 # ---------------------------------------------------------------------------
-# The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results 4cf06faeca84dfab45d1b4a130be217f11aa154382f4f591b36adb7f394f3f74
+# Whether this node's backup jobs can succeed, and their results, from the scheduler's state files and the task logs.
+# CHAPTER backup-results 8dda322354a5ba946e06ac493b8197e28fe493aedd84bf18e78cdfd05f32206b
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
 # --- jobs/backup_guests.awk
-# Matches the backup jobs with the guests (get_included_guests in PVE::VZDump). The input, in this order:
+# Matches the backup jobs with the guests (get_included_guests in PVE::VZDump). It follows vzdump_defaults.awk.
+# The input, in this order:
 #   /PATH                    the configuration file of each guest in the cluster
 #   pool:NAME:COMMENT:VMIDS  the pools of user.cfg
 #   ID vzdump [KEY VALUE]    the jobs, from read_sections
@@ -13,8 +14,10 @@ awk_backup_guests='
 # It prints, for the enabled jobs that run on Node:
 #   missing ID VMID                   for each guest that a job names, but that does not exist
 #   job ID TARGET SELECTION GUESTS    for each job that has guests on Node; backup_failure.awk explains the fields
-#   unhooked ID TARGET                for each of those that has no hook script
-#   unsaved - GUESTS                  once, if Node has guests that none of them saves and no job excludes
+#   storage STORAGE USE               once for each storage of those jobs. USE is "hooked" if each of them has a hook
+#                                     script, and otherwise "used". It is "idle" if only other jobs write to it
+#   empty ID                          for each job that selects no guest of the cluster
+#   unsaved COUNT GUESTS              once, if Node has guests that none of them saves and no job excludes
 
 function add_guest(path,    parts, depth, guest, i) {
     depth = split(path, parts, "/")
@@ -47,7 +50,7 @@ function get_selection(job) {
 
 function get_target(job) {
     if (get_option(job, "dumpdir") != "") return "dumpdir=" get_option(job, "dumpdir")
-    return "storage=" get_option(job, "storage")
+    return get_option(job, "storage") != "" ? "storage=" get_option(job, "storage") : DefaultTarget
 }
 
 function is_included(guest, job) {
@@ -63,21 +66,42 @@ function print_missing_guests(job,    guests, count, i) {
     for (i = 1; i <= count; i++) if (!(guests[i] in Exists)) print "missing", JobIds[job], guests[i]
 }
 
+# A hook script runs before the job activates its storage, and may start or enable it (new in PVE::VZDump).
+function add_storage(job, has_guests,    storage, is_hooked) {
+    storage = get_target(job)
+    if (!sub(/^storage=/, "", storage)) return
+    is_hooked = get_option(job, "script") DefaultScript != ""
+    if (is_hooked && !has_guests) return
+    if (!(storage in StorageUse)) {
+        Storages[++StorageCount] = storage
+        StorageUse[storage] = "idle"
+    }
+    if (has_guests && StorageUse[storage] != "used") StorageUse[storage] = is_hooked ? "hooked" : "used"
+}
+
+function selects_any_guest(job,    guest) {
+    for (guest in Exists) if (is_included(guest, job)) return 1
+    return 0
+}
+
 function print_job(job,    guests, i) {
     for (i = 1; i <= OwnCount; i++) {
         if (!is_included(OwnGuests[i], job)) continue
         IsSaved[OwnGuests[i]] = 1
         guests = guests " " OwnGuests[i]
     }
-    if (guests == "") return
-    print "job", JobIds[job], get_target(job), get_selection(job) guests
-    if (get_option(job, "script") == "") print "unhooked", JobIds[job], get_target(job)
+    add_storage(job, guests != "")
+    if (guests != "") print "job", JobIds[job], get_target(job), get_selection(job) guests
+    else if (!selects_any_guest(job)) print "empty", JobIds[job]
 }
 
-function print_unsaved_guests(    guests, i) {
-    for (i = 1; i <= OwnCount; i++)
-        if (!(OwnGuests[i] in IsSaved) && !is_listed(OwnGuests[i], Exclusions)) guests = guests ", " OwnGuests[i]
-    if (guests != "") print "unsaved -", substr(guests, 3)
+# Only the first ten are named.
+function print_unsaved_guests(    guests, count, i) {
+    for (i = 1; i <= OwnCount; i++) {
+        if (OwnGuests[i] in IsSaved || is_listed(OwnGuests[i], Exclusions)) continue
+        if (++count <= 11) guests = guests ", " (count <= 10 ? OwnGuests[i] : "...")
+    }
+    if (count) print "unsaved", count, substr(guests, 3)
 }
 
 function add_option(key,    value, i) {
@@ -89,12 +113,13 @@ function add_option(key,    value, i) {
     if (key == "exclude") Exclusions = Exclusions "," value
 }
 
-function print_records(    job) {
+function print_records(    job, i) {
     for (job = 1; job <= JobCount; job++) {
         if (!runs_here(job)) continue
         print_missing_guests(job)
         print_job(job)
     }
+    for (i = 1; i <= StorageCount; i++) print "storage", Storages[i], StorageUse[Storages[i]]
     print_unsaved_guests()
 }
 
@@ -103,6 +128,24 @@ function print_records(    job) {
 $2 == "vzdump" && NF == 2 { JobIds[++JobCount] = $1 }
 $2 == "vzdump" && NF > 3 { add_option($3) }
 END { print_records() }
+'
+
+# shellcheck disable=SC2016 # awk text
+awk_vzdump_defaults='
+# --- jobs/vzdump_defaults.awk
+# Reads the defaults of all backups on this node. Defaults is the path of vzdump.conf.
+# It follows read_vzdump_defaults and get_storage_param in PVE::VZDump.
+
+# Sets DefaultTarget to "storage=ID" or "dumpdir=PATH", and DefaultScript to the hook script, if there is one.
+function read_defaults(    line, fields, values) {
+    while ((getline line < Defaults) > 0) if (split(line, fields, /[: \t]+/) > 1) values[fields[1]] = fields[2]
+    close(Defaults)
+    DefaultScript = values["script"]
+    if ("storage" in values) DefaultTarget = "storage=" values["storage"]
+    else DefaultTarget = "dumpdir" in values ? "dumpdir=" values["dumpdir"] : "storage=local"
+}
+
+BEGIN { read_defaults() }
 '
 
 # shellcheck disable=SC2016 # awk text
@@ -118,7 +161,8 @@ awk_backup_failure='
 #   Selection   which guests it saves: "pool=NAME", "vmid=LIST", or "exclude=LIST" for all others
 #   Guests      those of them that are on this node, separated by spaces. A log need not name them
 #   Logs        the directory of the task logs
-#   Defaults    the path of vzdump.conf
+#
+# It follows vzdump_defaults.awk.
 
 /^\// { State[substr($1, 2)] = substr($0, length($1) + 2) }
 /^UPID:/ { Tasks[++TaskCount] = $1; Status[$1] = substr($0, length($1 $2) + 3) }
@@ -153,14 +197,6 @@ function read_command(upid,    path, line, command) {
 function get_argument(command, option) {
     if (!match(command, " --" option " [^ ]+")) return ""
     return substr(command, RSTART + length(option) + 4, RLENGTH - length(option) - 4)
-}
-
-# Follows read_vzdump_defaults and get_storage_param in PVE::VZDump.
-function read_default_target(    line, fields, values) {
-    while ((getline line < Defaults) > 0) if (split(line, fields, /[: \t]+/) > 1) values[fields[1]] = fields[2]
-    close(Defaults)
-    if ("storage" in values) return "storage=" values["storage"]
-    return "dumpdir" in values ? "dumpdir=" values["dumpdir"] : "storage=local"
 }
 
 function get_target(command) {
@@ -215,8 +251,6 @@ function list_unsaved_guests(    guests, count, unsaved, i) {
 }
 
 function print_failure(    upid, status) {
-    DefaultTarget = read_default_target()
-    if (Target == "storage=") Target = DefaultTarget
     upid = State["upid"]
     if (State["state"] == "starting") upid = find_previous_run(State["time"])
     if (State["state"] == "started" && !(upid in Status)) {
@@ -234,39 +268,30 @@ function print_failure(    upid, status) {
 END { print_failure() }
 '
 
-# check_undescribed_backups: reports failed backup jobs, unless the step "backup" does. It starts no process on a node
-# without jobs and guests.
-check_undescribed_backups() {
-    if [ "$phase" != want ] || is_word backup "$step_names"; then return 0; fi
-    for backup_subject in /etc/pve/jobs.cfg /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; do
-        if [ -s "$backup_subject" ]; then
-            check_backup_results
-            return 0
-        fi
-    done
-}
-
-# check_backup_results: reports the jobs that have left guests of this node without a backup, and those that name a
-# missing guest. verify also names the guests that are in no job.
+# check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a backup.
+# It starts no process on a node without jobs and guests.
 check_backup_results() {
-    if [ "$phase" != want ]; then return 0; fi
+    if [ "$phase" != want ] || ! has_backup_subjects; then return 0; fi
     while read -r backup_record backup_job backup_fields; do
         # shellcheck disable=SC2086 # split into words
-        case $backup_record:$call in
-            missing:*) note_warning "backup job $backup_job names guest $backup_fields, which does not exist, so each run ends with an error. Create the guest, or delete its number from the job" ;;
-            job:*) check_backup_job "$backup_job" $backup_fields ;;
-            unsaved:verify) note "also: ""guests of this node that no enabled backup job saves: $backup_fields. Add them to a job, or to its exclusions" ;;
+        case $backup_record in
+            missing) report_missing_backup_guest "$backup_job" "$backup_fields" ;;
+            job) check_backup_job "$backup_job" $backup_fields ;;
+            storage) expect_backup_storage "$backup_job" "$backup_fields" ;;
+            empty) add_closing_note "Backup job $backup_job selects no guest, and saves nothing." ;;
+            unsaved) add_closing_note "Guests that no backup job saves: $backup_job ($backup_fields)." ;;
         esac
     done <<END
 $(list_backup_guests)
 END
 }
 
-# has_job_without_hook STORAGE: returns whether an enabled job saves guests of this node there, and runs no hook script.
-# A hook script can enable the storage before the job activates it (new in PVE::VZDump).
-has_job_without_hook() {
-    if grep -q -s -e '^script:[[:space:]]*[^[:space:]]' /etc/vzdump.conf; then return 1; fi
-    list_backup_guests | awk -v target="storage=$1" '$1 == "unhooked" && $3 == target { found = 1 } END { exit !found }'
+# has_backup_subjects: returns whether the cluster has named jobs, or this node has guests.
+has_backup_subjects() {
+    for backup_subject in /etc/pve/jobs.cfg "/etc/pve/nodes/$node"/*/[1-9]*.conf; do
+        if [ -s "$backup_subject" ]; then return 0; fi
+    done
+    return 1
 }
 
 # list_backup_guests: prints records such as "missing ID VMID" and "job ID TARGET SELECTION GUEST...".
@@ -276,12 +301,23 @@ list_backup_guests() {
         read_user_entries | grep -a -e '^pool:'
         read_sections /etc/pve/jobs.cfg
         list_cron_jobs | awk "$awk_sections"'{ print "vzdump.cron", SectionType, Key, Value }'
-    } | awk -v Node="$node" "$awk_backup_guests"
+    } | awk -v Node="$node" -v Defaults=/etc/vzdump.conf "$awk_vzdump_defaults$awk_backup_guests"
+}
+
+# report_missing_backup_guest ID VMID: reports a guest that makes each run of the job fail. A described job may name a
+# guest that has yet to be created, for which the record of references has the identity "none".
+report_missing_backup_guest() {
+    if query_file "$guest_record" | grep -q -e "^job/[^ :]* $2 none "; then
+        note_warning "backup job $1 names guest $2, which does not exist, so each run ends with an error"". "'Create the guest, or delete its number from the job.'
+    else
+        report_job_failure --fault "backup.missing_guest|id=$1|guest=$2" "backup job $1 names guest $2, which does not exist, so each run ends with an error" '' 'Create the guest, or delete its number from the job.'
+    fi
 }
 
 # check_backup_job ID TARGET SELECTION GUEST...: reports the guests that the job has failed to save. The jobs of
 # vzdump.cron have no state, and so no result.
 check_backup_job() {
+    record_tested 'backup jobs'
     report_stalled_backup "$1"
     backup_failure=$(print_backup_failure "$@")
     if [ -z "$backup_failure" ]; then return 0; fi
@@ -314,6 +350,6 @@ print_backup_failure() {
         read_json "$backup_state"
         query_file /var/log/pve/tasks/index.1 /var/log/pve/tasks/index | grep -a -F -e :vzdump:
     } | awk -v Target="$backup_target" -v Selection="$backup_selection" -v Guests="$*" \
-        -v Logs=/var/log/pve/tasks -v Defaults=/etc/vzdump.conf "$awk_backup_failure"
+        -v Logs=/var/log/pve/tasks -v Defaults=/etc/vzdump.conf "$awk_vzdump_defaults$awk_backup_failure"
 }
 

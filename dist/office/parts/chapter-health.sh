@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The disks below the system and the enabled storages, whether or not they are described. Proxmox VE calls a storage
 # active even if its pool is degraded or its disk is not mounted (status in PVE::Storage::ZFSPoolPlugin and DirPlugin).
-# CHAPTER health 6cd30c887a127e22ee704ecde9ac3dbad81ca1bd29ad858d6eabac7e3ed0a79a
+# CHAPTER health 36542ca2d55184091aeba385c160542dcd16b435f910e29785ce568033ecaf47
 
 # shellcheck disable=SC2016 # for awk
 awk_used_disks='
@@ -189,6 +189,7 @@ expect_healthy_disks() {
 $used_disks
 END
     report_degraded_arrays "$used_groups"
+    record_tested 'disks'
 }
 
 # list_used_disks MOUNT-POINTS: prints the records of $awk_used_disks, "KIND NAME...". It accesses no storage.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
-# The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health eb69fe5278dfd03d0cc2f2519b366e1a4306853fe2a6a9754c47ee3c8bb2ffa1
+# The health of ZFS pools and LVM thin pools.
+# CHAPTER pool-health f9e08f371ce156e8adf5acd53572f739c3e3d6d1ff86e3cb116bbcf288f5c9de
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -61,15 +61,12 @@ IsDevice {
 '
 
 # expect_of_pool [--fault ID TEXT] CONDITION ADVICE COMMAND...: reports a fault of a pool unless the command succeeds.
-# For a described pool, it is a manual task.
 expect_of_pool() {
     read_fault "$@"
     shift "$fault_words"
     pool_condition=$1 pool_advice=$2
     shift 2
-    if [ "$step" = disks ]; then
-        leave_to_people --fault "$fault_id" "$fault_text" "$pool_condition" 'repair the pool' "$pool_advice" "$@"
-    elif "$@"; then
+    if "$@"; then
         same "$pool_condition"
     else
         fail_or_warn health --fault "$fault_id" "$fault_text" "$actual" "$pool_advice"

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The paths to the SAN devices below the enabled storages. Proxmox VE calls a storage active while one path works.
-# CHAPTER san-paths aaef0760aa88a4b2aa1d95fc2b3471009c9d9fd0e0ea8acf806d7a9f7de6b664
+# CHAPTER san-paths ba7ddda670c1c2ed11039739b9d795da285e0d1bc50ef61751d2c6c3ef03d792
 
 # expect_san_paths: reports each such device that has a failed path, or fewer paths than it had or should have.
 expect_san_paths() {
@@ -21,6 +21,7 @@ expect_san_paths() {
     done <<END
 $san_devices
 END
+    record_tested 'SAN paths'
     if is_applying; then record_san_paths "$san_devices"; fi
 }
 

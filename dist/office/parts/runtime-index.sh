@@ -4,17 +4,19 @@
 # only read, but they choose the commands that those functions run.
 # INDEX
 #   admission            changes  "admit" temporarily allows root password login, so that other nodes can join this one
-#   backup-results                The results of all backup jobs on this node, described or not, from the scheduler's
+#   backup-results                Whether this node's backup jobs can succeed, and their results, from the scheduler's
 #                                 state files and the task logs
 #   batch                changes  Many calls of pveum, pvesm and pvesh in one step
+#   boot-address                  Whether the node has its address again after a reboot
 #   carrier                       The cables of the described NICs
+#   ceph-health                   The health of the cluster's own Ceph
 #   cluster              changes  Cluster-wide settings
 #   cluster-state        changes  Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node
 #   creating             changes  Cluster creation
 #   deleted-objects               Deleted objects
 #   exclusive            changes  Exclusive tables
 #   failed-guests                 Guests that should have started at boot
-#   ha-health                     Whether HA can recover its guests, described or not
+#   ha-health                     Whether HA can recover its guests
 #   health                        The disks below the system and the enabled storages, whether or not they are described
 #   job-failures                  Failed backup and replication jobs
 #   jumbo-frames                  Jumbo frames between the members
@@ -25,10 +27,11 @@
 #   objects                       Cluster objects
 #   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
 #   peers                         What verify learns from the other members, with one root login to each
-#   pool-health                   The health of ZFS pools and LVM thin pools, whether or not they are described
+#   pool-health                   The health of ZFS pools and LVM thin pools
 #   quorum                        Quorum as a requirement
 #   quorum-options                Quorum options that were added to corosync.conf manually
 #   references           changes  References to guests
+#   replication-results           The results of the replication jobs of this node's guests
 #   resolv-conf                   Described DNS servers that the main bridge does not pass on to /etc/resolv.conf
 #   root-login                    Root login over SSH
 #   san-paths            changes  The paths to the SAN devices below the enabled storages

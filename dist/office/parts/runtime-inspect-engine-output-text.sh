@@ -79,14 +79,15 @@ convert_tap_to_text() {
             put(sprintf("  %-7s %-13s ", word, step), text)
             rows++
         }
-        # end TEXT: prints the summary rows, then TEXT.
-        function end(text) {
+        # end TEXT: prints the summary rows and the closing notes, then TEXT.
+        function end(text,    i) {
             if (done_steps != "") put("  done    ", substr(done_steps, 3))
             if (ok_steps != "") put("  ok      ", substr(ok_steps, 3))
             if (rows || done_steps != "" || ok_steps != "") put("", "")
             if (is_cut && call != "rollback") put("", ENVIRON["all"])
+            for (i = 1; i <= closing_count; i++) put("", closing[i])
             put("", text)
-            rows = is_cut = done_steps = ok_steps = ""
+            rows = closing_count = is_cut = done_steps = ok_steps = ""
         }
         # Returns the first word of the row for this result, or "" if it needs none.
         function choose_word(what, how) {
@@ -109,6 +110,7 @@ convert_tap_to_text() {
         TapKind == "subtest" { step = TapStep; names = warned = ""; is_step_ok = 1; next }
         TapKind == "note" && sub(/^[.][.][.] /, "", TapText) { row("...", TapText); next }
         TapKind == "note" && sub(/^also: /, "", TapText) { row("also", TapText) }
+        TapKind == "note" && form != "tap" && sub(/^closing: /, "", TapText) { closing[++closing_count] = TapText }
         TapKind == "note" && TapText == "guard: reverted" { names = "" }
         TapKind == "point" {
             what = TapText; how = TapReason; word = has_found = ""

@@ -164,7 +164,8 @@ class Deployment:
                 self.finished_nodes = {name for name, status in session.statuses.items() if status == 0}
 
         if action == "verify":
-            self._print_warnings(monitor)
+            self._print_notes("warning", {node: one.warnings for node, one in monitor.transcripts.items()})
+            self._print_notes("closing_note", {node: one.closing_notes for node, one in monitor.transcripts.items()})
         if action != "plan":
             save_receipts(session.receipts, self.receipt_folder, action)
         return session
@@ -201,14 +202,15 @@ class Deployment:
         if findings := format_findings(monitor.transcripts, self.advice.convert):
             print_wrapped(*findings)
 
-    def _print_warnings(self, monitor: ProgressMonitor) -> None:
+    def _print_notes(self, key: str, notes_by_node: Mapping[str, list[str]]) -> None:
+        """Print each note that the user has not seen yet once, with its nodes, as the message `key`."""
         nodes_by_text: dict[str, list[str]] = {}
-        for node, transcript in monitor.transcripts.items():
-            for text in map(self.advice.convert, transcript.warnings):
+        for node, notes in notes_by_node.items():
+            for text in map(self.advice.convert, notes):
                 if (node, text) not in self._printed:
                     nodes_by_text.setdefault(text, []).append(node)
         for text, nodes in nodes_by_text.items():
-            print_wrapped(workflow_message("warning", nodes=", ".join(nodes), text=escape_unprintable(text)))
+            print_wrapped(workflow_message(key, nodes=", ".join(nodes), text=escape_unprintable(text)))
 
 
 def build_deployment(

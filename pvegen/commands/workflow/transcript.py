@@ -48,6 +48,7 @@ class Transcript:
     - `change_count`: the number of changes made. `changed_steps` are their steps.
     - `notes`: the notes of the steps, as "STEP: TEXT", which is their form in a plan.
     - `warnings`: those of them that are always shown.
+    - `closing_notes`: the sentences that precede the verdict, such as what was tested.
     - `stop_reason`: why the script has ended early, or "".
     """
 
@@ -58,6 +59,7 @@ class Transcript:
         self.findings: list[Finding] = []
         self.notes: list[str] = []
         self.warnings: list[str] = []
+        self.closing_notes: list[str] = []
         self._is_in_steps = False
         self._previous_line = ""
         # These are parts of the latest finding, which thus gets the details that follow it.
@@ -109,6 +111,8 @@ class Transcript:
             self.activity = text
         elif note == "guard: reverted":
             self.changed_steps.discard(self.step)
+        elif marker == "closing:":
+            self.closing_notes.append(text)
         elif marker == "also:":
             self.notes.append(f"{self.step}: {text}")
             if is_warning:

@@ -12,7 +12,7 @@ from pvegen.messages.diagnostic import Diagnostic
 from pvegen.messages.errors import UserError
 from pvegen.targets import get_builtin_targets
 
-ANSWERS = ("target", "name", "network", "gateway", "nodes", "nic", "domain", "timezone")
+ANSWERS = ("target", "name", "network", "gateway", "nodes", "nic", "domain", "timezone", "time_server")
 """The questions that are asked on a terminal, in order."""
 
 _DEFAULTS = {
@@ -22,7 +22,10 @@ _DEFAULTS = {
     "network": "10.0.0.0/24",
     "domain": "example.org",
     "timezone": "",
+    "time_server": "",
 }
+NO_TIME_SERVER = "-"
+"""The answer that declines the offered time server."""
 # Either of these answers makes the description manage the main bridge.
 _NETWORK_ANSWERS = ("gateway", "nic")
 # The host number of pve1 if the network is large enough, as in 10.0.0.11.
@@ -59,6 +62,13 @@ class InitAnswers:
         """
         is_requested = any(self._given.get(name, "").strip() for name in _NETWORK_ANSWERS)
         return is_requested or not self["target"].startswith("pve-")
+
+    def offer_answer(self, name: str) -> str:
+        """Return the default of a question on a terminal. The time server is the first node, if it can serve."""
+        if name != "time_server" or len(nodes := self.list_nodes()) == 1:
+            return self[name]
+        first_node, _ = nodes[0]
+        return "" if InitAnswers({**self._given, name: first_node}).validate_answer(name) else first_node
 
     def validate_answer(self, name: str) -> str | None:
         """Return the error message for an answer to a `pvegen init` question, or None if the answer is valid.
@@ -166,9 +176,13 @@ def render_starter_description(answers: InitAnswers, file: str = DEFAULT, accept
         target_pad=" " * (width - len("target" + values["target"])),
     )
 
-    server = format_toml_value(answers["gateway"] or "ntp.example.org")
-    more = templates["file_more"].format(gateway=server, link=templates[f"file_{form}_link"])
-    return "".join([head, *nodes, more]).lstrip("\n")
+    if answers["time_server"] in ("", NO_TIME_SERVER):
+        server = format_toml_value(answers["gateway"] or "ntp.example.org")
+        time, time_hint = "", templates["file_time_hint"].format(server=server)
+    else:
+        time, time_hint = templates["file_time"].format(server=format_toml_value(answers["time_server"])), ""
+    more = templates["file_more"].format(time_hint=time_hint, link=templates[f"file_{form}_link"])
+    return "".join([head, *nodes, time, more]).lstrip("\n")
 
 
 def format_file_argument(file: str) -> str:

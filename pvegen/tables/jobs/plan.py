@@ -74,8 +74,7 @@ def _format_datacenter_options(options: Datacenter, keys: list[str]) -> list[str
 def plan_backup_jobs_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     """Return the template values for the script step that sets up the backup jobs.
 
-    - `has_names`: whether the jobs are in jobs.cfg. Older versions have them in vzdump.cron, without IDs.
-    - `storages`: the storages to which this node writes backups, and which the script therefore checks.
+    `has_names` says whether the jobs are in jobs.cfg. Older versions have them in vzdump.cron, without IDs.
     """
     jobs = view.description.backup
     has_names = not target_lacks_feature(target, pve_datacenter.NAMED_JOBS_SINCE)
@@ -91,7 +90,6 @@ def plan_backup_jobs_step(view: View, target: Target, node: NodeView) -> dict[st
         "jobs": [
             _plan_jobs_cfg_backup_job(job, target) if has_names else _plan_vzdump_cron_job(job, target) for job in jobs
         ],
-        "storages": sorted({job.storage for job in jobs if job.enabled is not False and job.node in (None, node.name)}),
         "files": list(_list_job_files(jobs, node)),
     }
 

@@ -78,8 +78,8 @@ drop_noted_failures() {
 # require_no_new_failures: fails on what the update broke. A node that is offline is not the fault of the update.
 require_no_new_failures() {
     failures=$(list_verify_failures | drop_expected_failures)
-    # A job can fail because the node was away, and recovers only at its next run.
-    job_failure='[[:blank:]]((backup|manager): backup[.](last_run|stalled)|replication: replication[.]last_runs)[|]'
+    # A job can fail because the node was away, and recovers only at its next run. Its storage may be a guest.
+    job_failure='[[:blank:]][a-z-]+: (backup[.](last_run|stalled|missing_guest)|storage[.][a-z]+_target|replication[.]last_runs)[|]'
     # Another run, such as "pvegen secret" with an edited description, may have recorded its build in the meantime.
     other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
     # The node works until its next boot, which "reboot" refuses.
@@ -94,7 +94,7 @@ require_no_new_failures() {
     say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
     failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
     for offline in $(list_offline_nodes); do
-        failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
+        failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph' -e 'health: ceph')
     done
     [ -n "$failures" ] || return 0
     say "These checks passed before the update of $here, and fail now:" >&2

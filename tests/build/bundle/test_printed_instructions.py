@@ -105,6 +105,20 @@ def test_bundle_says_when_a_medium_is_needed(
     assert ("pvegen medium --first-visit DIR" in output) == has_medium
 
 
+@pytest.mark.parametrize(
+    ("nodes", "time", "is_told"), [(2, "", True), (2, '[time]\nservers = ["pve1"]\n', False), (1, "", False)]
+)
+def test_bundle_says_when_several_nodes_have_no_time_server(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], nodes: int, time: str, is_told: bool
+) -> None:
+    text = workstation.describe_small_cluster()
+    text = "[[node]]".join(text.split("[[node]]")[: nodes + 1]) + time
+    view = workstation.load_view_from_text(text, tmp_path)
+    build_clusters([view], tmp_path / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
+    assert run(["bundle", str(tmp_path / "dist/small"), "-o", str(tmp_path)]) == 0
+    assert has_command_message(capsys.readouterr().err, "bundle", "no_time_servers") == is_told
+
+
 def test_a_standalone_node_creates_the_cluster_before_another_joins(tmp_path: Path) -> None:
     old = workstation.load_view_from_text(describe_cluster(1, more=SIGNERS), tmp_path)
     new = workstation.load_view_from_text(describe_cluster(1, 2, more=SIGNERS), tmp_path)

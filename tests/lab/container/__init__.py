@@ -7,6 +7,7 @@ from sandbox import workdir
 from sandbox.systems import Layer
 
 UNITS = "/etc/systemd/system"
+TIME_SOURCE = "/etc/chrony/sources.d/lab.sources"
 # These act on the machine's disks or kernel, need a kernel module or the internet, or compete for the network.
 MASKED = (
     "apparmor.service", "blk-availability.service", "lvm2-monitor.service", "smartmontools.service",
@@ -67,6 +68,17 @@ ConditionCapability=
 [Service]
 ExecStart=
 ExecStart=!/usr/sbin/chronyd -x $DAEMON_OPTS
+""",
+    # Debian's time servers are out of reach, and a member without a source fails verify. This one replaces them.
+    TIME_SOURCE: "server 127.0.0.123 port 1123 iburst\n",
+    f"{UNITS}/chrony.service.d/lab-time.conf": "[Unit]\nWants=lab-time.service\nAfter=lab-time.service\n",
+    f"{UNITS}/lab-time.service": """\
+[Unit]
+Description=A time server in place of Debian's pool
+[Service]
+Type=forking
+ExecStart=/usr/sbin/chronyd -x 'local stratum 8' 'allow 127.0.0.0/8' 'bindaddress 127.0.0.123' 'port 1123' \
+'cmdport 0' 'bindcmdaddress /' 'pidfile /run/lab-time.pid'
 """,
     # Proxmox's corosync.service has this condition. Debian's lacks it, and can then fail during "pvecm create".
     f"{UNITS}/corosync.service.d/lab.conf": "[Unit]\nConditionPathExists=/etc/corosync/corosync.conf\n",

@@ -152,10 +152,10 @@ def test_an_ha_guest_in_error_fails_verify_until_the_advised_repair(nodes: Lab) 
     nodes.rebuild(describe(RESOURCE))
     nodes.apply("pve1", "--only", "ha").expect(0)
     wait_for_service(nodes, "vm:100", state="error")
-    assert list_failures(nodes, "ha", "pve2") == ["ha.error|sid=vm:100"]
+    assert list_failures(nodes, "health", "pve2") == ["ha.error|sid=vm:100"]
     node.run("ha-manager set vm:100 --state disabled", timeout=120).check()
     wait_for_service(nodes, "vm:100", state="stopped")
-    assert "ha.error|sid=vm:100" not in verify_step(nodes, "ha").failure_ids
+    assert "ha.error|sid=vm:100" not in verify_step(nodes, "health").failure_ids
     node.run("ha-manager remove vm:100", timeout=120).check()
     nodes.rebuild(describe())
 

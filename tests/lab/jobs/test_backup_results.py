@@ -54,10 +54,8 @@ def wait_for_result(lab: Lab, job: str) -> str:
 
 def find_unsaved_guests(lab: Lab) -> dict[str, str]:
     """Return the guests that verify names for each failed job."""
-    run = lab.call("pve1", "verify", "--only", "manager")
-    found = dict(re.findall(r"not ok .* backup job (\S+) on pve1 .*: (.*)", run.stdout))
-    run.expect(1 if found else 0)
-    return found
+    run = lab.call("pve1", "verify", "--only", "health").expect(1)
+    return dict(re.findall(r"not ok .* backup job (\S+) on pve1 .*: (.*)", run.stdout))
 
 
 def test_a_failed_job_counts_until_each_of_its_guests_is_saved() -> None:
@@ -66,7 +64,7 @@ def test_a_failed_job_counts_until_each_of_its_guests_is_saved() -> None:
         lab.apply("pve1").expect(0)
         for number in (100, 101, 102, 103):
             guest(lab, "pve1", number, memory=64, start=False)
-        assert "no enabled backup job saves: 100, 101, 102, 103." in lab.verify("pve1").expect(0).stdout
+        assert has_script_message(lab.verify("pve1").expect(0).stdout, "backup.no_job", guests="100, 101, 102, 103")
 
         node.run(SET_UP).check()
         for job, options in JOBS.items():
@@ -88,5 +86,6 @@ def test_a_failed_job_counts_until_each_of_its_guests_is_saved() -> None:
         assert find_unsaved_guests(lab) == {"database": "100"}
         node.run("systemctl stop vzdump-lock").check()
         assert wait_for_result(lab, "database") == "OK"
-        output = lab.verify("pve1").expect(0).stdout
-        assert "names guest 999" in output and not has_script_message(output, "backup.no_job")
+        assert lab.verify("pve1").expect(1).failure_ids == ["backup.missing_guest|id=deleted|guest=999"]
+        node.run("pvesh delete /cluster/backup/deleted").check()
+        assert not has_script_message(lab.verify("pve1").expect(0).stdout, "backup.no_job")

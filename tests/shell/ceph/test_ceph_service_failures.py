@@ -206,7 +206,12 @@ def test_a_cephfs_storage_is_enabled_only_by_the_run_that_adds_it(
         "apply": ("call=apply health=HEALTH_ERR", []),
         "warning": ("health=HEALTH_WARN", ["note"]),
         "error": ("health=HEALTH_ERR", ["ceph.healthy"]),
-        "no status": ("failing=status", ["ceph.healthy"]),
+        "no rating": ("health=", ["ceph.healthy"]),
+        "silent": ("failing=status; mkdir -p /var/lib/ceph/osd/ceph-1", ["ceph.silent"]),
+        "silent, and reported": ("failing=status ceph_is_silent=yes; mkdir -p /var/lib/ceph/osd/ceph-1", []),
+        "out of reach of a node without daemons": ("failing=status", []),
+        "external": ("health=HEALTH_ERR; rm /etc/pve/priv/ceph.mon.keyring", []),
+        "no monitor yet": ("health=HEALTH_ERR monitor=false", []),
         "monitor down": ("status_records='check MON_DOWN 1'", ["ceph.monitors_down"]),
         "OSD down": ("status_records='check OSD_DOWN 1'", ["ceph.osds_down"]),
         "paused": ("status_records='check OSDMAP_FLAGS pauserd'", ["ceph.blocked"]),
@@ -220,7 +225,8 @@ def test_a_cephfs_storage_is_enabled_only_by_the_run_that_adds_it(
     }
 )
 def test_verify_reports_unavailable_data_and_lost_redundancy(tmp_path: Path, change: str, events: list[str]) -> None:
-    assert StorageNode(tmp_path).list_events(CEPH, "call=verify", change, "expect_ceph") == events
+    own_ceph = "call=verify; mkdir -p /etc/pve/priv; touch /etc/pve/priv/ceph.mon.keyring"
+    assert StorageNode(tmp_path).list_events(CEPH, own_ceph, change, "expect_working_ceph") == events
 
 
 SET_OPTION = "timeout 300 ceph -c /etc/pve/ceph.conf config set osd osd_max_backfills 2"

@@ -72,13 +72,14 @@ def test_a_disk_is_formatted_only_if_it_is_known_to_be_empty(tmp_path: Path, cha
         "other disk": (f"call=verify group_disks=other; {INTERRUPTED}", ["disks.property"]),
         "unfinished": (f"call=verify; {INTERRUPTED}", ["disks.unfinished"]),
         "damaged": ("health=failed", ["disks.healthy"]),
-        "damaged and not described": ("step=health health=failed", ["warning"]),
+        "damaged and not described": ("step=health health=failed", ["disks.healthy"]),
         "healthy and not described": ("step=health", []),
         "unknown health": ("failing='*lv_health*'", ["disks.healthy"]),
     }
 )
 def test_an_existing_thin_pool_is_only_compared(tmp_path: Path, change: str, events: list[str]) -> None:
-    assert StorageNode(tmp_path).list_events(LVM, EXISTS, change, THIN_POOL) == events
+    faults = 'fail_or_warn() { note "id: $3"; }'
+    assert StorageNode(tmp_path).list_events(LVM, EXISTS, faults, change, THIN_POOL) == events
 
 
 @pytest.mark.parametrize(("change", "record"), [("", None), ("failing=pvesh", None), ("effect=signature=LVM2", DISK)])

@@ -83,7 +83,8 @@ def test_a_new_pool_requires_zfs_and_an_unused_name(tmp_path: Path, change: str,
 def test_only_a_responding_pool_with_the_described_layout_is_changed(
     tmp_path: Path, change: str, events: list[str]
 ) -> None:
-    assert StorageNode(tmp_path).list_events(ZFS, "imported=true compression=off", change, POOL) == events
+    faults = 'fail_or_warn() { note "id: $3"; }'
+    assert StorageNode(tmp_path).list_events(ZFS, "imported=true compression=off", faults, change, POOL) == events
 
 
 LOG_DEVICE = f"imported=true pool_name=tank pool_id=zfs/tank pool_kind=zfs pool_differs='' log_disks={OTHER_DISK}"

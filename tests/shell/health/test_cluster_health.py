@@ -146,13 +146,12 @@ UNUSED_STORAGES = NO_DISKS | {"disabled storage": LOCAL | {"storage.cfg": "zfspo
 
 @pytest.mark.not_quick
 def test_an_inactive_storage_with_a_guests_disk_fails_verify(tmp_path: Path) -> None:
-    commands = "report_other_storages"
-    assert judge(tmp_path, INACTIVE | LOCAL, commands) == ["health.inactive"]
+    assert judge(tmp_path, INACTIVE | LOCAL, "report_inactive_storages") == ["health.inactive"]
 
 
 @pytest.mark.parametrize("name", UNUSED_STORAGES)
 def test_an_inactive_storage_that_no_guest_needs_passes(name: str, tmp_path: Path) -> None:
-    assert judge(tmp_path, INACTIVE | UNUSED_STORAGES[name], "report_other_storages") == []
+    assert judge(tmp_path, INACTIVE | UNUSED_STORAGES[name], "report_inactive_storages") == []
 
 
 def test_a_disk_on_a_shared_storage_of_an_unknown_type_does_not_prevent_a_migration(tmp_path: Path) -> None:

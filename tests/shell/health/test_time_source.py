@@ -11,8 +11,10 @@ pytestmark = pytest.mark.not_quick
 
 NORMAL, OWN_CLOCK, FREE = "0A000001,a,3,0,0,Normal", "7F7F0101,,10,0,0,Normal", "00000000,,0,0,0,Not synchronised"
 SILENT = "^,?,10.0.0.1,0,6,0,4294967295"
-MOCKS = """phase=want call=verify unit_active=active
-look_at_unit() { :; }
+MOCKS = """phase=want call=verify node=pve1
+look_at_unit() { case $1 in "${service:-chrony}") unit_active=active ;; *) unit_active=inactive ;; esac; }
+look_member() { member_nodes=${members:-}; }
+timedatectl() { echo "${synchronized:+System clock synchronized: $synchronized}"; }
 timeout() { shift && "$@"; }
 chronyc() {
     case $* in
@@ -28,12 +30,15 @@ same() { echo passes; }
 fail_or_warn() { echo "$3"; }
 note() { echo "$1"; }
 note_warning() { echo "$1"; }
+record_untested() { echo untested; }
 """
 
 
 def judge(role: str, tracking: str, sources: str, setup: str = "", awk: str = AWKS[0]) -> str:
     commands = f"tracking='{tracking}' sources='{sources}' {setup}\nexpect_time_source chrony {role}"
-    return run_runtime(read_chapters("time-source") + MOCKS + commands, awk=awk).strip()
+    uptime = " <<END &&\n${uptime:-600}.25 1.0\nEND\n"
+    chapter = read_chapters("time-source").replace(" </proc/uptime &&", uptime)
+    return run_runtime(chapter + MOCKS + commands, awk=awk).strip()
 
 
 CASES = {
@@ -108,16 +113,32 @@ def test_a_rejected_source_is_named_with_its_reason(
     assert has_script_message(output, f"health.time_{advice}")
 
 
+MEMBER = "members='pve1 pve2'"
+TIMESYNCD, NTPD = f"{MEMBER} service=systemd-timesyncd", f"{MEMBER} service=ntp"
+
+
 @pytest.mark.parametrize(
-    ("role", "setup", "key"),
+    ("role", "setup", "verdict"),
     [
-        ("undescribed", "", "health.time_undescribed"),
-        ("client", "unit_active=inactive", "health.time_untested"),
+        ("undescribed", MEMBER, "health.time"),
+        ("undescribed", f"{MEMBER} uptime=599", "untested"),
+        ("client", "uptime=599", "untested"),
+        ("undescribed", f"{TIMESYNCD} synchronized=yes", "passes"),
+        ("undescribed", f"{TIMESYNCD} synchronized=no", "health.time"),
+        ("undescribed", f"{TIMESYNCD} synchronized=no uptime=5", "untested"),
+        ("undescribed", TIMESYNCD, "untested"),
+        ("client", f"{NTPD} synchronized=no; command() {{ echo /usr/bin/ntpq; }}", "health.time"),
+        ("client", f"{NTPD} synchronized=no; command() {{ false; }}", "untested"),
     ],
 )
-def test_undescribed_servers_and_other_services_get_only_a_note(role: str, setup: str, key: str) -> None:
-    (line,) = judge(role, FREE, SILENT, setup).splitlines()
-    assert has_script_message(line, key)
+def test_a_member_needs_a_source_from_ten_minutes_after_its_boot(role: str, setup: str, verdict: str) -> None:
+    assert judge(role, FREE, SILENT, setup) == verdict
+
+
+@pytest.mark.parametrize("setup", ["", "members=pve1", "service=systemd-timesyncd synchronized=no"])
+def test_a_single_node_without_a_source_gets_only_a_note(setup: str) -> None:
+    (line,) = judge("undescribed", FREE, SILENT, setup).splitlines()
+    assert has_script_message(line, "health.time_undescribed")
 
 
 def test_another_time_service_is_not_made_a_server() -> None:

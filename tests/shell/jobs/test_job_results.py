@@ -12,10 +12,11 @@ from typing import Any, NamedTuple
 import pytest
 from helpers.awk_support import AWKS
 from helpers.library_support import write_files
+from helpers.messages import has_script_message
 from helpers.runtime_support import read_chapters, run_runtime
 
 OWN, OTHER = "--all 1 --quiet 1 --storage pbs", "--all 1 --quiet 1 --storage local"
-BACKUP, REPLICATION = "check_backup_results", "check_replication_results replication.cfg/100-0"
+BACKUP, REPLICATION = "check_backup_results", "check_replication_results"
 BOTH, DAY = (100, 1000), 86400
 GUESTS = ("pve1/qemu-server/1000", "pve1/lxc/100", "pve2/qemu-server/200")
 UNREACHABLE = "could not activate storage 'pbs': pbs: error fetching datastores"
@@ -40,26 +41,26 @@ class Task(NamedTuple):
         return "".join(lines)
 
 
-def judge(folder: Path, command: str, options: list[str], awk: str = AWKS[0]) -> list[str]:
-    """Return "failed ERROR", "warning TEXT" or "note TEXT" for each finding of verify on pve1.
+def judge(folder: Path, command: str, options: list[str], awk: str = AWKS[0], guest: int = 100) -> list[str]:
+    """Return "failed ERROR", "warning TEXT" or "closing TEXT" for each finding of verify on pve1.
 
-    `options` are those of the backup job "night", and of the replication job. A failure that lists guests ends in them.
+    `options` are those of the backup job "night", and of the replication job of `guest`.
+    A failure that lists guests ends in them.
     """
-    write_files(folder, {f"nodes/{guest}.conf": "memory: 64\n" for guest in GUESTS})
-    write_files(folder, {"options": "".join(f"job {line}\n" for line in options)})
+    write_files(folder, {f"nodes/{path}.conf": "memory: 64\n" for path in GUESTS})
     if options:
-        write_files(folder, {"jobs.cfg": "vzdump: night\n" + "".join(f"\t{line}\n" for line in options)})
+        lines = "".join(f"\t{line}\n" for line in options)
+        write_files(folder, {"jobs.cfg": f"vzdump: night\n{lines}", "replication.cfg": f"local: {guest}-0\n{lines}"})
     chapters = read_chapters("job-failures", "backup-results", "replication-results")
     chapters = chapters.replace("/etc/vzdump.conf", f"{folder}/vzdump.conf")
     for path in ("/var/lib/pve-manager", "/var/log/pve/tasks", "/etc/pve"):
         chapters = chapters.replace(path, str(folder))
     commands = f"""{chapters}
-        in_its_cluster() {{ true; }}
-        cluster_values() {{ cat {folder}/options; }}
+        expect_backup_storage() {{ :; }}
+        add_closing_note() {{ echo "closing $1"; }}
         read_user_entries() {{ echo 'pool:web:the shop:100,200::'; }}
         failed() {{ case $3 in *': '*) echo "failed $5: ${{3##*: }}" ;; *) echo "failed $5" ;; esac; }}
         note_warning() {{ echo "warning $1"; }}
-        note() {{ echo "note $1"; }}
         node=pve1 phase=want call=verify
         {command}
     """
@@ -194,9 +195,27 @@ def test_guests_in_no_job_and_no_exclusion_get_one_note(
     options: list[str], cron: str, guests: str, tmp_path: Path
 ) -> None:
     write_files(tmp_path, {"vzdump.cron": cron})
-    (tmp_path / "local").symlink_to("nodes/pve1")
-    lines = judge(tmp_path, "step_names=manager; check_undescribed_backups", options)
-    assert [line.startswith("note also: ") and f": {guests}. " in line for line in lines] == [True] * bool(guests)
+    notes = [line for line in judge(tmp_path, BACKUP, options) if has_script_message(line, "backup.no_job")]
+    count = str(guests.count(",") + 1)
+    assert [has_script_message(note, "backup.no_job", count=count, guests=guests) for note in notes] == [True] * bool(
+        guests
+    )
+
+
+def test_only_ten_of_the_unsaved_guests_are_named(tmp_path: Path) -> None:
+    write_files(tmp_path, {f"nodes/pve1/lxc/{guest}.conf": "" for guest in range(101, 131)})
+    (note,) = judge(tmp_path, BACKUP, [])
+    assert has_script_message(note, "backup.no_job", count="32", guests=", ".join([*map(str, range(100, 110)), "..."]))
+
+
+@pytest.mark.parametrize(
+    ("options", "is_named"),
+    [("pool empty", True), ("exclude 100,200,1000", True), ("vmid 200", False), ("pool empty|enabled 0", False)],
+)
+def test_a_job_that_selects_no_guest_of_the_cluster_is_named(options: str, is_named: bool, tmp_path: Path) -> None:
+    lines = judge(tmp_path, BACKUP, options.split("|"))
+    assert any(has_script_message(line, "backup.no_guest", id="night") for line in lines) == is_named
+    assert all(line.startswith("closing ") for line in lines)
 
 
 @pytest.mark.parametrize("selection", ["100 1000", "--all 1"])
@@ -213,7 +232,7 @@ def test_a_further_command_in_vzdump_cron_is_not_read(rest: str, tmp_path: Path)
 
 
 def test_a_node_without_jobs_and_guests_starts_no_program(tmp_path: Path) -> None:
-    command = "step_names=manager; list_backup_guests() { echo unsaved - 1; }; PATH=/none; check_undescribed_backups"
+    command = f"node=pve3; list_backup_guests() {{ echo unsaved 1 1; }}; PATH=/none; {BACKUP}; {REPLICATION}"
     assert judge(tmp_path, command, []) == []
 
 
@@ -232,9 +251,21 @@ def test_the_last_line_and_the_receipt_report_a_job_warning(task: Task, tmp_path
     assert ("jobs failed" in lines, "a fault remains" in lines[-1]) == (task == FAILED, task == FAILED)
 
 
-def test_a_missing_guest_is_a_warning_with_its_number(tmp_path: Path) -> None:
-    (warning,) = judge(tmp_path, BACKUP, ["vmid 100,101,200,1000"])
-    assert warning.startswith("warning") and " 101" in warning
+@pytest.mark.parametrize(
+    ("record", "verdict"),
+    [
+        ("", "failed"),
+        ("job/night 101 none -", "warning"),
+        ("job/night 101 6e1f -", "failed"),
+        ("job/night:exclude 101 none -\njob/night 1011 none -", "failed"),
+    ],
+)
+def test_a_missing_guest_fails_unless_it_is_described_and_has_never_existed(
+    record: str, verdict: str, tmp_path: Path
+) -> None:
+    write_files(tmp_path, {"pvegen-guests": f"{record}\n"})
+    (line,) = judge(tmp_path, BACKUP, ["vmid 100,101,200,1000"])
+    assert line.split()[0] == verdict
 
 
 @pytest.mark.parametrize(
@@ -275,7 +306,7 @@ def test_replication_fails_if_its_target_lacks_a_storage_of_the_guest(
     disks = f"scsi0: tank:vm-101-disk-0{disk_option}\nscsi1: tank:vm-101-disk-1{disk_option}\n"
     storages = f"zfspool: tank\n\t{storage_option}\n\nzfspool: other\n\tnodes pve1\n"
     write_files(tmp_path, {"nodes/pve1/qemu-server/101.conf": disks, "storage.cfg": storages})
-    failures = judge(tmp_path, "check_replication_results replication.cfg/101-0", ["target pve2"], awk)
+    failures = judge(tmp_path, REPLICATION, ["target pve2"], awk, guest=101)
     assert failures == ["failed : tank"] * has_failed
 
 

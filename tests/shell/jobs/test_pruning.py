@@ -321,28 +321,3 @@ def test_verify_does_not_offer_the_command_that_prunes(tmp_path: Path) -> None:
     output = run_step(make_node(tmp_path, NAS), f"makes=''; {LOWER}", "call=verify")
     assert "id: pruning.withheld" in output
     assert "--prune-backups" not in output
-
-
-@pytest.mark.parametrize(
-    ("job", "storage", "defaults", "fails"),
-    [
-        (INHERITS, "disable", "", True),
-        (INHERITS, "disable", "#script: FILENAME\n", True),
-        (INHERITS, "disable", "script: /usr/local/bin/hook\n", False),
-        (f"{INHERITS}; script /usr/local/bin/hook", "disable", "", False),
-        (f"{INHERITS}; enabled 0", "disable", "", False),
-        (INHERITS.replace("100", "101"), "disable", "", False),
-        (INHERITS.replace("nas", "local"), "disable", "", False),
-        (INHERITS, "nodes pve2", "", False),
-    ],
-)
-def test_a_disabled_storage_fails_verify_if_a_job_needs_it_here_and_has_no_hook(
-    tmp_path: Path, job: str, storage: str, defaults: str, fails: bool
-) -> None:
-    shell = make_node(tmp_path, job)
-    shell.write("/etc/pve/storage.cfg", f"nfs: nas\n\t{storage}\n")
-    shell.write("/etc/vzdump.conf", defaults)
-    shell.mock("pvesm", "echo 'nas nfs disabled 0'")
-    output = run_step(shell, "expect_backup_storages nas", "call=verify")
-    assert ("id: storage.disabled_target" in output) == fails
-    assert ("also: " in output) != fails

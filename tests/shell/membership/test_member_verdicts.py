@@ -265,12 +265,13 @@ def test_a_link_that_corosync_has_not_loaded_fails_verify(
     assert re.findall("# id: (.*)", output) == ["links.loaded"] * bool(missing)
 
 
-def test_an_ha_resource_in_error_fails_verify_if_it_is_described(member: Member) -> None:
+def test_an_ha_resource_in_error_fails_verify(member: Member) -> None:
     states = {"vm:100": "error", "vm:101": "started", "ct:102": "error"}
     services = {sid: {"node": "pve2", "state": state} for sid, state in states.items()}
     member.write({"pve/ha/manager_status": json.dumps({"service_status": services})})
-    output = member.verify("described=' ha/resources.cfg/100 ha/resources.cfg/101 '; expect_ha_resources")
-    assert re.findall("# id: (.*)", output) == ["ha.error|sid=vm:100"] and "also: HA resource ct:102" in output
+    member.write({"pve/ha/resources.cfg": "vm: 100\n\nvm: 101\n\nct: 102\n"})
+    output = member.verify("expect_working_ha")
+    assert re.findall("# id: (.*)", output) == ["ha.error|sid=vm:100", "ha.error|sid=ct:102"]
 
 
 def test_the_only_described_node_is_not_told_to_leave_its_cluster(member: Member) -> None:

@@ -70,9 +70,7 @@ class Cluster:
             export LC_ALL=C\n{shared}{ENVIRONMENT}
             need_version() {{ true; }}
             expect_storages() {{ true; }}
-            report_other_storages() {{ true; }}
             want_rights() {{ true; }}
-            check_backup_results() {{ true; }}
             differs() {{ shift 7; printf '%s\\t' RUN "$thing" "$change_marks" "$@"; echo; }}
             state_dir={self.folder} digest=new call={call} phase=want {variables}
             set -u

@@ -150,8 +150,15 @@ def test_a_shared_finding_is_left_to_a_node_that_reported_it_with_an_old_script(
 
 
 @pytest.mark.not_quick
+@pytest.mark.parametrize("fault", ["ceph.osds_down", "ha.error|sid=vm:100", "backup.missing_guest|id=a|guest=100"])
+def test_a_fault_that_every_node_sees_is_shared(current: str, fault: str, tmp_path: Path) -> None:
+    (finding,) = run_scheduled_check(current, tmp_path, f"subtest health; failed --fault '{fault}' Failed")
+    assert finding[1] == "shared"
+
+
+@pytest.mark.not_quick
 def test_each_node_reports_its_own_failed_jobs_once(current: str, tmp_path: Path) -> None:
-    step = "subtest backup; failed --fault 'backup.last_run|id=night' Failed found"
+    step = "subtest health; failed --fault 'backup.last_run|id=night' Failed found"
     functions = f"{current}\ncluster_steps=backup\n"
     (finding,) = run_scheduled_check(functions, tmp_path, f"{step} timeout")
     (repeated,) = run_scheduled_check(functions, tmp_path, f"{step} full", accept([finding]))

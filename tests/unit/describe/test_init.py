@@ -208,7 +208,7 @@ def test_interactive_init_prompts_again_after_an_invalid_answer(tmp_path: Path) 
     words = [sys.executable, "-m", "pvegen", "init"]
     env = {**os.environ, "PYTHONPATH": str(ROOT)}
     asked = subprocess.Popen(words, cwd=tmp_path, env=env, stdin=slave, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-    os.write(master, b"pve9\npve-8\nmy pve\nmine\n\n\na,b,c\n\nMoscow\nEurope/Moscow\n")
+    os.write(master, b"pve9\npve-8\nmy pve\nmine\n\n\na,b,c\n\nMoscow\nEurope/Moscow\n\n")
     _, stderr = asked.communicate(timeout=120)
     os.close(slave)
     os.close(master)
@@ -219,16 +219,32 @@ def test_interactive_init_prompts_again_after_an_invalid_answer(tmp_path: Path) 
     assert (view.description.cluster.name, view.description.cluster.target) == ("mine", "pve-8")
     assert [node.name for node in view.nodes] == ["a", "b", "c"]
     assert view.description.cluster.timezone == "Europe/Moscow"
+    assert list(view.description.time.servers) == ["a"]
     assert view.description.network.nic is None and stderr.count(b"leave the nodes' network unchanged") == 1
 
 
 @pytest.mark.not_quick
 def test_interactive_init_asks_for_the_nic_after_a_gateway(monkeypatch: pytest.MonkeyPatch) -> None:
-    answers = iter(["", "", "", "10.0.0.2", "", "ens18", "", ""])
+    answers = iter(["", "", "", "10.0.0.2", "", "ens18", "", "", ""])
     monkeypatch.setattr("click.termui.visible_prompt_func", lambda _: next(answers))
     monkeypatch.setattr(sys.stdin, "isatty", lambda: True)
     assert run_init() == 0
     assert load_description("cluster.toml").view.description.network.nic == "ens18"
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(
+    ("nodes", "answer", "servers"),
+    [("3", "", ["pve1"]), ("3", "10.0.0.5", ["10.0.0.5"]), ("3", "-", []), ("1", "", [])],
+)
+def test_interactive_init_offers_the_first_node_of_a_cluster_as_its_time_server(
+    nodes: str, answer: str, servers: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    answers = iter(["", "", "", "", nodes, "", "", answer])
+    monkeypatch.setattr("click.termui.visible_prompt_func", lambda _: next(answers))
+    monkeypatch.setattr(sys.stdin, "isatty", lambda: True)
+    assert run_init() == 0
+    assert list(load_description("cluster.toml").view.description.time.servers) == servers
 
 
 def test_the_first_line_names_a_schema_beside_the_description() -> None:

@@ -44,7 +44,7 @@ each_step() {
     if step sysctl 'sysctl settings'; then step_sysctl; fi
     if step web 'access to the web interface'; then step_web; fi
     if step datacenter 'datacenter options'; then step_datacenter; fi
-    if step health 'disks, HA and the time source'; then step_health; fi
+    if step health 'disks, Ceph, HA, jobs and the time source'; then step_health; fi
     if step copy 'scheduled copies'; then step_copy; fi
     if step watch 'drift detection'; then step_watch; fi
     if step exclusive 'deleted objects'; then step_exclusive; fi
@@ -540,9 +540,10 @@ step_manager() {
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
-    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
     report_orphaned_guests # reports each guest whose folder in /etc/pve/nodes belongs to no node
-    check_undescribed_backups # reports failed backup jobs, unless the step "backup" does
+    # record_tested AREA: notes that this run has tested the area, unless a query of the current step has failed
+    record_tested 'services'
+    record_tested 'quorum'
 }
 
 # The parameters are merged into the node's own. The script never reboots and never unloads a module: it reports a
@@ -653,16 +654,23 @@ step_datacenter() {
     want_no_deleted_options
 }
 
-# Tests the redundancy, mounts and free space of all used disks, the paths to a SAN, that HA can recover its guests,
-# that no guest has failed to start at boot, and that the clock is synchronized. It changes nothing.
+# Looks for faults, whoever has set the thing up: in the used disks, SAN paths and storages, the address at the next
+# boot, Ceph, HA, the guests that start at boot, backup and replication jobs, and the time source. It changes nothing.
 step_health() {
     mark_step_advisory # declares that the current step changes nothing, so that its failed queries hold up no apply
     # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
     # described pools, and the mount points of pools that only other nodes have; '' means none.
     expect_healthy_disks '' ''
     expect_san_paths # reports each such device that has a failed path, or fewer paths than it had or should have
+    expect_address_at_boot 10.20.0.11 etcnet # reports a static address that nothing sets at boot
+    expect_working_ceph # fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
+    # check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a
+    # backup
+    check_backup_results
+    check_replication_results # tests the enabled jobs of this node's guests
+    report_inactive_storages # makes verify test the enabled storages that no earlier step has tested
     expect_time_source chronyd client # reports a clock that has no source, or is far off
 }
 

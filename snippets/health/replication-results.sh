@@ -3,15 +3,23 @@
 # configuration (job_status in PVE::ReplicationState).
 # CHAPTER replication-results {{ digest }}
 
-# check_replication_results replication.cfg/ID: reports an enabled job that cannot run, or has failed three times in a
-# row. Proxmox VE retries after 5 and 10 minutes, so a reboot of the target is no fault.
+# check_replication_results: tests the enabled jobs of this node's guests.
 check_replication_results() {
-    read_job_options "$1" || return 0
-    set -- "${1#*/}"
-    case $(get_job_option disable) in 1 | yes | on | true) return 0 ;; esac
-    # The state of a guest that has left stays until the next run (purge_old_states).
-    if [ "$(find_guest_node "${1%-*}")" != "$node" ]; then return 0; fi
-    job_target=$(get_job_option target)
+    if [ "$phase" != want ]; then return 0; fi
+    while read -r replication_job job_guest replication_target; do
+        # The state of a guest that has left stays until the next run (purge_old_states).
+        if [ -z "$replication_job" ] || [ "$(find_guest_node "$job_guest")" != "$node" ]; then continue; fi
+        check_replication_job "$replication_job" "$replication_target"
+        record_tested {{ m("area.replication") }}
+    done <<END
+$(read_replication_jobs enabled)
+END
+}
+
+# check_replication_job ID TARGET: reports a job that cannot run, or has failed three times in a row. Proxmox VE retries
+# after 5 and 10 minutes, so a reboot of the target is no fault.
+check_replication_job() {
+    job_target=$2
     absent_storages=$(list_storages_absent_from "$job_target" "${1%-*}" | paste -s -d ' ' -)
     if [ -n "$absent_storages" ]; then
         report_job_failure {{ fault("replication.no_storage", id=v("$1"), target=v("$job_target"), storages=v("$absent_storages")) }} '' \
@@ -41,14 +49,4 @@ list_storages_absent_from() {
                 is_replicated = $6; id = substr($7, 1, index($7, ":") - 1)
                 if (is_replicated && is_absent[id] && !seen[id]++) print id
             }'
-}
-
-# read_job_options OBJECT: sets $job_options to the job's lines of cluster_values. Fails if this run does not judge it.
-read_job_options() {
-    [ "$phase" = want ] && in_its_cluster '' && job_options=$(cluster_values "$1") && [ -n "$job_options" ]
-}
-
-# get_job_option KEY: prints the value of an option in $job_options.
-get_job_option() {
-    printf '%s\n' "$job_options" | sed -n "s/^[^ ]* $1 //p"
 }

@@ -1,13 +1,23 @@
-# --- Ceph's health. Ceph rates even data that nobody can read as HEALTH_WARN, so its rating is not enough.
-# $ceph_status has the records "health RATING", "manager true|false", "check CODE MESSAGE", "pgs KIND COUNT STATE" and
-# "keys old". $osd_map has "osd ID up|down in|out new|started UUID".
+# ---------------------------------------------------------------------------
+# The health of the cluster's own Ceph. Ceph rates even data that nobody can read as HEALTH_WARN, so its rating is not
+# enough. $ceph_status has the records "health RATING", "manager true|false", "check CODE MESSAGE", "pgs KIND COUNT
+# STATE" and "keys old".
+# CHAPTER ceph-health {{ digest }}
 
-# expect_ceph: requires that Ceph responds. verify also fails if data is unavailable or redundancy is lost.
-expect_ceph() {
-    if [ "$phase" = need ] || ! can_use_ceph; then return 0; fi
-    report_missing_osds
-    if [ "$call" != verify ]; then return 0; fi
+# expect_working_ceph: fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost.
+expect_working_ceph() {
+    # Only a monitor of this cluster creates that keyring (createmon in PVE::API2::Ceph::MON). A ceph.conf without it
+    # belongs to an external Ceph, which counts as a storage.
+    if ! is_verifying || [ ! -e /etc/pve/priv/ceph.mon.keyring ] || ! has_ceph_monitor; then return 0; fi
+    # The step "ceph" comes first, if the script has it.
+    if [ -n "${is_ceph_tested:-}${ceph_is_silent:-}" ]; then return 0; fi
+    is_ceph_tested=yes
     wait_for {{ m("ceph.healthy") }} "$limit_unit" has_ceph_settled
+    if [ -z "$ceph_status" ]; then
+        report_silent_ceph
+        return 0
+    fi
+    record_tested {{ m("area.ceph") }}
     ceph_failures=$bad
     report_ceph_fault {{ fault("ceph.monitors_down") }} {{ m("ceph.monitors_down_do") }} "$(get_health_message MON_DOWN)"
     report_ceph_fault {{ fault("ceph.osds_down") }} {{ m("ceph.osds_down_do") }} "$(get_health_message OSD_DOWN)"
@@ -29,9 +39,20 @@ expect_ceph() {
     fi
     if [ "$ceph_health" = HEALTH_WARN ]; then note "also: $ceph_summary"; fi
     if [ "$(get_ceph_status keys)" = old ]; then note_warning {{ m("ceph.old_keys") }}; fi
-    for osd_id in $(printf '%s\n' "$osd_map" | awk '$1 == "osd" && $3 == "down" && $5 == "new" { print $2 }'); do
-        note "also: "{{ m("ceph.osd_unused", id=v("$osd_id")) }}
+}
+
+# report_silent_ceph: fails on a node with a Ceph daemon. Any other node may have no address in Ceph's network; if it
+# needs Ceph, its storages are inactive.
+report_silent_ceph() {
+    accept_failed_queries
+    for daemon_folder in /var/lib/ceph/mon/* /var/lib/ceph/mgr/* /var/lib/ceph/mds/* /var/lib/ceph/osd/*; do
+        if [ -d "$daemon_folder" ]; then
+            failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
+            return 0
+        fi
     done
+    forget_failed_queries
+    record_untested {{ m("area.ceph_unreachable") }}
 }
 
 # has_ceph_settled: sets $ceph_status, and returns whether it is worth judging. While all daemons run, placement groups
