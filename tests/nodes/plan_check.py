@@ -35,7 +35,7 @@ class PlanCheck:
                 self._result.add("plan refuses only what apply refuses", summarize_output(self._plan_output))
         elif status == 78 or re.search(r"not ok \d+ - .*\bthe plan\b", output):
             self._result.add("a plan is not refused without cause", summarize_output(output))
-        elif status == 0:
+        elif status in (0, 2):
             for mismatch in [
                 *find_mismatches(self._plan, output),
                 *self._find_file_mismatches(self._plan, disk_before),

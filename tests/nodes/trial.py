@@ -107,7 +107,8 @@ class _Trial:
             for change in support.diff_snapshots(disk, support.take_snapshot(self.box, skip=[support.LOG])):
                 self.result.add("a refusal changes nothing", str(change)[:200])
             return
-        if status:
+        has_stopped = status not in (0, 2)  # 2: a manual task is left
+        if has_stopped:
             self.result.end = f"stopped part way: {summarize_output(text)}"
             self.result.add("apply goes through or refuses", f"{status}: {summarize_output(text)}")
         else:
@@ -117,7 +118,7 @@ class _Trial:
             self.check_old_address_references(before, remarks)
             changes = "|".join([changes, *self.follow_advice(remarks)])
             self.check_applied(booted, before, "|".join([changes, *named]))
-        self.check_rollback(booted if self.node.reboots and not status else before, changes)
+        self.check_rollback(booted if self.node.reboots and not has_stopped else before, changes)
 
     def apply_unconfirmed(self, before: State) -> None:
         """Brings up the new network without confirming it, so that it is reverted."""

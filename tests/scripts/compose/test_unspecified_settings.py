@@ -35,7 +35,7 @@ def test_a_deleted_time_zone_stays_and_deleted_servers_wait_for_a_plan(make: Mak
     assert not box.exists("/etc/timezone")
 
     box.put(support.PLACE, support.build(build_description("pve-9", timezone=False, servers=False))["pve1"], 0o755)
-    for call, status in (("check", 2), ("apply", 0), ("verify", 1)):
+    for call, status in (("check", 2), ("apply", 2), ("verify", 1)):
         output = support.run(box, call, "--only", "time").expect(status).stdout
         assert "zoneinfo" not in output and ("time/servers" in output or "time.servers_stay" in output)
     assert (read_time_zone(box), box.read("/etc/chrony/chrony.conf")) == (described, servers)

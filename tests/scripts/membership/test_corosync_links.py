@@ -73,8 +73,8 @@ def test_a_described_link_that_the_cluster_lacks_is_reported_but_not_added(forme
     before = formed_cluster["pve1"].read("/etc/pve/corosync.conf")
     formed_cluster.rebuild(build_description(3, MORE))
     try:
-        for call, status in (("check", 2), ("apply", 0)):
-            waits = formed_cluster.call("pve1", call).expect(status).tap.find(missing)
+        for call in ("check", "apply"):
+            waits = formed_cluster.call("pve1", call).expect(2).tap.find(missing)
             assert waits.directive == "TODO" and "pvegen diff --runbook" in str(waits.yaml)
         failed = formed_cluster.call("pve1", "verify").expect(1)
         assert failed.failures == [missing] and "pvegen diff --runbook" in get_failure_details(failed, missing)

@@ -39,7 +39,7 @@ def test_a_file_an_account_password_and_an_encryption_key_are_set(tmp_path: Path
     with Nodes(describe_nodes("pve-9", 1, tables=TABLES), key=False) as nodes:
         workstation, box = SSHWorkstation(nodes, tmp_path), nodes["pve1"]
         box.put("/usr/bin/proxmox-backup-client", "#!/bin/sh\n", 0o755)
-        workstation.pvegen("run", "apply").check_returncode()
+        assert workstation.pvegen("run", "apply").returncode == 4
         (tmp_path / "site.key").write_bytes(BINARY)
         inputs = {"account/anna": "Sekret12\n", "file/etc/site.key": "", "storage-key/pbs": KEY}
         missing = workstation.pvegen("run", "secret").stderr.splitlines()[1:]

@@ -53,7 +53,7 @@ def test_cluster_objects_are_left_alone_during_an_upgrade(cluster: Nodes) -> Non
         checked = cluster.call("pve1", "check").expect(0)
         assert "role/Monitoring # SKIP an upgrade is under way" in checked.stdout
         assert (run_scheduled_check(box).status, fetch_subjects(box)) == (0, [])
-        assert "role/Monitoring # TODO by hand" in cluster.apply("pve1").expect(0).stdout
+        assert "role/Monitoring # TODO by hand" in cluster.apply("pve1").expect(2).stdout
         assert cluster.call("pve1", "check", "--only", "access").expect(2).changes == 1
 
 
