@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from pvegen.bundle import file
-from pvegen.commands.receipt_input import Input, check_user_entered_checksum, summarize_cluster
+from pvegen.commands.receipt_input import Input, add_outdated_receipts, check_user_entered_checksum, summarize_cluster
 from pvegen.messages.errors import EXIT_FAILURE, UserError
 from pvegen.node_output import built as builds
 from pvegen.node_output.receipts import fleet_report
@@ -14,7 +14,6 @@ from pvegen.node_output.receipts.fleet_report import ClusterRow
 from pvegen.node_output.receipts.remaining_access import find_remaining_access
 from pvegen.node_output.receipts.summary import Build, Remark, Summary
 from pvegen.node_output.receipts.text_report import format_report_message
-from pvegen.node_output.report_age import warn_of_outdated_report
 from pvegen.output.manifest import MANIFEST
 from pvegen.support.git import read_git_output
 
@@ -60,9 +59,7 @@ def _make_row(cluster: str, inputs: Sequence[Input], folder: Path) -> ClusterRow
     receipts = [receipt for given in inputs for receipt in given.receipts if receipt.cluster == cluster]
     loaded = builds.load_build(folder) if (folder / MANIFEST).is_file() else None
     summary, build = summarize_cluster(receipts, loaded, folder)
-    for given in inputs:
-        if given.report and build and summary.complete:
-            warn_of_outdated_report(given.report, folder)
+    summary = add_outdated_receipts(summary, inputs, build, folder)
 
     latest = summary.latest.values()
     return ClusterRow(

@@ -12,6 +12,7 @@ from pvegen.node_output.cluster_report import ClusterReport, load_report
 from pvegen.node_output.receipts.history import PastBuild, find_build_in_history
 from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, load_receipt, parse_receipt
 from pvegen.node_output.receipts.summary import Build, Remark, Summary, summarize_receipts
+from pvegen.node_output.report_age import list_outdated_receipts
 
 if TYPE_CHECKING:
     from pvegen.node_output.receipts.rebuilt_history import RebuiltHistory
@@ -59,6 +60,14 @@ def check_user_entered_checksum(text: str, receipts: Sequence[Receipt]) -> list[
     if checksum is None:
         return [Remark("mistyped", {"digest": text})]
     return [] if checksum in {receipt.digest for receipt in receipts} else [Remark("not_seen", {"digest": checksum})]
+
+
+def add_outdated_receipts(summary: Summary, inputs: Sequence[Input], build: Build | None, folder: Path) -> Summary:
+    """Returns the summary with a next action for each node whose receipt only seems to be current."""
+    digests = build.digests if build else {}
+    current = [receipt for node, receipt in summary.latest.items() if receipt.script == digests.get(node)]
+    reports = {receipt.source: given.report for given in inputs if given.report for receipt in given.receipts}
+    return summary._replace(next_actions=summary.next_actions + list_outdated_receipts(current, reports, folder))
 
 
 def summarize_cluster(

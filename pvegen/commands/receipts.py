@@ -10,7 +10,12 @@ import click
 from pvegen.bundle import file
 from pvegen.commands import options
 from pvegen.commands.fleet_receipts import show_fleet
-from pvegen.commands.receipt_input import check_user_entered_checksum, load_input, summarize_cluster
+from pvegen.commands.receipt_input import (
+    add_outdated_receipts,
+    check_user_entered_checksum,
+    load_input,
+    summarize_cluster,
+)
 from pvegen.commands.report_input import print_report_heading
 from pvegen.messages.errors import EXIT_FAILURE, UserError
 from pvegen.node_output import built as builds
@@ -19,7 +24,6 @@ from pvegen.node_output.receipts import json_report, text_report
 from pvegen.node_output.receipts.html_report import format_summary_html
 from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.receipts.summary import Build, Remark
-from pvegen.node_output.report_age import warn_of_outdated_report
 from pvegen.runbook.bundle_commands import format_all_nodes_command
 
 
@@ -98,7 +102,10 @@ def show_receipts(
     cluster = receipts[0].cluster
     folder = built or builds.get_build_folder(cluster)
     summary, build = summarize_cluster(receipts, build or builds.find_build(cluster), folder, complaints)
-    reports = [given.report for given in inputs if given.report and any(one in receipts for one in given.receipts)]
+    if run is None:  # otherwise the nodes have just been asked
+        summary = add_outdated_receipts(summary, inputs, build, folder)
+    latest = summary.latest.values()
+    reports = [given.report for given in inputs if given.report and any(one in latest for one in given.receipts)]
     if reports and build:
         latest_report = max(reports, key=lambda report: report.ended)
         has_launcher = build.has_signers and not latest_report.lacks_launcher
@@ -108,10 +115,6 @@ def show_receipts(
         print(json_report.format_summary_json(summary, build))
     else:
         print(text_report.format_summary_text(summary, build, run))
-    if build:
-        sys.stdout.flush()  # the warning must follow the verdict
-        for report in reports:
-            warn_of_outdated_report(report, folder)
     if html:
         file.write_atomically(html, format_summary_html(summary, build).encode())
     return 0 if summary.complete and not complaints else EXIT_FAILURE

@@ -81,6 +81,32 @@ def find_later_change(path: Path, commit: str) -> str:
     return ""
 
 
+def find_change_reverted_after(path: Path, time: int) -> str:
+    """Returns a commit from after a Unix time that has left the present description, or "".
+
+    The description must have been committed before that change too. Otherwise a node whose clock is behind would seem
+    to have missed the ordinary history. Raises the errors of `read_git_output`.
+    """
+    now = load_unchecked_description(path)
+    if now is None:
+        return ""
+    files = [*list_description_files(path, now), *list_submodules(path, now)]
+    # A rebase keeps the author's date.
+    arguments = ("log", "--full-history", "--topo-order", f"--max-count={MAX_COMMITS}", "--no-show-signature")
+    lines = read_git_output(path.parent, *arguments, "--no-follow", "--format=%H %at", "--", *files).splitlines()
+    history = [(commit, int(date)) for commit, date in map(str.split, lines)]
+    checksum, later = hash_description(now), ""
+    for number, (commit, date) in enumerate(history):
+        if not later and all(older_date <= time for _, older_date in history[number:]):
+            break
+        found = _hash_committed_description(path, commit)
+        if later and found == checksum:
+            return later
+        if date > time and found not in (checksum, ""):
+            later = commit
+    return ""
+
+
 def _hash_committed_description(path: Path, commit: str) -> str:
     """Returns the checksum of a description at a commit, or "" if it is missing or invalid."""
     view = load_committed_description(path, commit, get_builtin_targets())

@@ -25,6 +25,8 @@ from pvegen.targets import get_builtin_targets
 
 # If one of these has failed, it may not have seen all access.
 _ACCESS_STEPS = ("requirements", "access", "accounts", "bundle", "exclusive", "root-keys")
+# With these remarks, a receipt may not be from the node's last run.
+_DOUBTFUL_AGE = ("clock_ahead", "future_failure", "next_outdated")
 
 
 class RemainingAccess(NamedTuple):
@@ -48,7 +50,8 @@ def find_remaining_access(summary: Summary, build: Build | None, folder: Path) -
     if build is None:
         return RemainingAccess(sorted(set(names)), is_complete=False)
 
-    is_complete = not build.edited_description
+    remarks = {remark.code for remark in (*summary.inconsistencies, *summary.next_actions)}
+    is_complete = not build.edited_description and remarks.isdisjoint(_DOUBTFUL_AGE)
     nodes_by_commit: dict[str, list[str]] = {}
     for node in summary.nodes:
         receipt = summary.latest.get(node)

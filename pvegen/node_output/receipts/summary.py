@@ -80,10 +80,14 @@ class Summary(NamedTuple):
     inconsistencies: list[Remark]
     next_actions: list[Remark]
     ignored: list[Remark]
-    complete: bool
     past_builds: Mapping[str, PastBuild]
     ages: Mapping[str, float]
     bundle_command: str = ""
+
+    @property
+    def complete(self) -> bool:
+        """Whether nothing is left to do in the whole cluster, and no fault was found."""
+        return not (self.inconsistencies or self.next_actions)
 
     def have_passed(self, nodes: Collection[str]) -> bool:
         """Return whether verify has passed on these nodes, whatever the others need. Access is judged separately.
@@ -112,7 +116,7 @@ def summarize_receipts(
     """
     now = time.time() if now is None else now
     cluster = receipts[0].cluster
-    latest = _pick_latest_receipts(receipts)
+    latest = _pick_latest_receipts(receipts, now)
     nodes = _list_nodes(latest, built)
     ages = {node: max(0, now - receipt.ended) for node, receipt in latest.items() if receipt.every}
 
@@ -130,6 +134,7 @@ def summarize_receipts(
         *_check_membership(latest, nodes),
         *_check_reachability(latest),
         *_check_clocks(latest, built, now),
+        *_check_future_failures(receipts, latest, now),
     ]
 
     node_actions = [remark for node in nodes for remark in _list_next_actions(node, latest, built, past_builds)]
@@ -149,8 +154,7 @@ def summarize_receipts(
         steps=_list_steps(latest),
         inconsistencies=inconsistencies,
         next_actions=next_actions,
-        ignored=[*ignored, *_report_superseded_receipts(receipts, latest)],
-        complete=not (inconsistencies or next_actions),
+        ignored=[*ignored, *_report_superseded_receipts(receipts, latest, now)],
         past_builds=past_builds,
         ages=ages,
     )
@@ -188,21 +192,26 @@ def format_age(seconds: float) -> str:
     return f"{seconds:.0f} s"
 
 
-def _pick_latest_receipts(receipts: Sequence[Receipt]) -> dict[str, Receipt]:
-    """Return the latest receipt of each node, sorted by the node's name."""
+def _is_from_future(receipt: Receipt, now: float) -> bool:
+    return receipt.ended > now + _WORKSTATION_CLOCK_TOLERANCE
+
+
+def _pick_latest_receipts(receipts: Sequence[Receipt], now: float) -> dict[str, Receipt]:
+    """Return the latest receipt of each node, sorted by the node's name. One from the future hides no other."""
     latest: dict[str, Receipt] = {}
-    for receipt in sorted(receipts, key=lambda r: (r.ended, r.call == "verify")):
+    for receipt in sorted(receipts, key=lambda r: (not _is_from_future(r, now), r.ended, r.call == "verify")):
         latest[receipt.node] = receipt
     return {node: latest[node] for node in sorted(latest)}
 
 
-def _report_superseded_receipts(receipts: Sequence[Receipt], latest: Mapping[str, Receipt]) -> list[Remark]:
-    """Return a remark for each receipt that is a duplicate, or older than another one of the same node."""
+def _report_superseded_receipts(receipts: Sequence[Receipt], latest: Mapping[str, Receipt], now: float) -> list[Remark]:
+    """Return a remark for each receipt that is a duplicate, or gives way to another one of the same node."""
     remarks = []
     for receipt in receipts:
         kept = latest[receipt.node]
         if receipt is not kept:
-            code = "twice" if receipt.digest == kept.digest else "earlier"
+            other_code = "future" if _is_from_future(receipt, now) else "earlier"
+            code = "twice" if receipt.digest == kept.digest else other_code
             facts = {"path": receipt.source, "node": receipt.node, "call": receipt.call, "kept": kept.source}
             remarks.append(Remark(code, facts))
     return remarks
@@ -325,7 +334,7 @@ def _check_clocks(latest: Mapping[str, Receipt], built: Build | None, now: float
     remarks = [
         _make_report_message("clock_ahead", node=node)
         for node, receipt in latest.items()
-        if receipt.ended > now + _WORKSTATION_CLOCK_TOLERANCE
+        if _is_from_future(receipt, now)
     ]
     remarks += [
         _make_report_message("clock_back", node=node)
@@ -343,6 +352,16 @@ def _check_clocks(latest: Mapping[str, Receipt], built: Build | None, now: float
         if node in latest and member in latest and latest[node].members is not None and latest[member].members is None:
             remarks.append(_make_report_message("joined_before", node=node, member=member))
     return remarks
+
+
+def _check_future_failures(receipts: Sequence[Receipt], latest: Mapping[str, Receipt], now: float) -> list[Remark]:
+    """Report failures that a receipt of the same script supersedes only because they are dated in the future."""
+    return [
+        _make_report_message("future_failure", node=receipt.node, path=receipt.source)
+        for receipt in receipts
+        if _is_from_future(receipt, now) and not _is_from_future(latest[receipt.node], now)
+        if receipt.script == latest[receipt.node].script and receipt.call == "verify" and not receipt.has_passed()
+    ]
 
 
 def _list_next_actions(

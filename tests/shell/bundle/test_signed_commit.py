@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import io
+import json
 import tarfile
+import time
 from pathlib import Path
 
 import pytest
 from helpers import workstation
 from helpers.messages import has_command_message
+from helpers.receipt_support import append_digest
 from helpers.repository_support import Repository
-from helpers.run_support import build_receipt
 
 from pvegen import __version__
 from pvegen.main import run
@@ -97,9 +99,11 @@ def test_a_commit_without_the_custom_snippet_of_the_build_is_not_named(repositor
     assert has_command_message(capsys.readouterr().err, "bundle", "uncommitted_file", file="custom/steps/time.sh")
 
 
-def write_report(commit: str) -> None:
-    header = f"pvegen-report 1\ncluster mypve\ncall verify\nnode pve1\nended 1795623992\ncommit {commit}\n"
-    receipt = build_receipt("pve1", "verify", load_build(Path("dist/mypve")).digests["pve1"])
+def write_report(commit: str, ended: int = 1795623992) -> None:
+    header = f"pvegen-report 1\ncluster mypve\ncall verify\nnode pve1\nended {ended}\ncommit {commit}\n"
+    script = load_build(Path("dist/mypve")).digests["pve1"]
+    lines = ["pvegen-receipt 1", "cluster mypve", "node pve1", "call verify", "status 0", f"script {script}"]
+    receipt = append_digest([*lines, "steps all", f"ended {ended} x", "step all ok"])
     with tarfile.open("mypve.report", "w", format=tarfile.USTAR_FORMAT) as archive:
         for name, content in (("report", header.encode()), ("pve1.receipt", receipt)):
             member = tarfile.TarInfo(name)
@@ -107,32 +111,55 @@ def write_report(commit: str) -> None:
             archive.addfile(member, io.BytesIO(content))
 
 
+REVERT = f"{ADD_USER} && git commit -qam add && git revert --no-edit HEAD"
+
+
 @pytest.mark.parametrize(
-    ("history", "warning"),
+    ("history", "is_outdated"),
     [
-        (f"{ADD_USER} && git commit -qam add && git revert --no-edit HEAD", "outdated"),
+        (REVERT, True),
         (
             f"git switch -qc work && {ADD_USER} && git commit -qam add && git switch -q main"
             " && git merge --no-ff -m merge work && git revert --no-edit -m 1 HEAD",
-            "outdated",
+            True,
         ),
-        ("echo '# A comment' >>site/cluster.toml && git commit -qam comment", ""),
-        ("git mv site/cluster.toml . && git commit -qm move", ""),
-        ("rm -rf .git", ""),
-        ("rm -rf .git && git init -q && git add site && git commit -qm other", "unknown_commit"),
+        ("echo '# A comment' >>site/cluster.toml && git commit -qam comment", False),
+        ("git mv site/cluster.toml . && git commit -qm move", False),
+        ("rm -rf .git", False),
     ],
-    ids=["reverted", "reverted merge", "comment", "moved", "no repository", "other history"],
+    ids=["reverted", "reverted merge", "comment", "moved", "no repository"],
 )
-def test_receipts_warns_of_a_report_from_before_a_change(
-    repository: Repository, capsys: Capture, history: str, warning: str
+@pytest.mark.parametrize("is_signed", [True, False])
+def test_a_report_from_before_a_change_does_not_pass(
+    repository: Repository, capsys: Capture, history: str, is_outdated: bool, is_signed: bool
 ) -> None:
-    write_report(repository.run("git rev-parse HEAD").strip())
-    status = run(["receipts", "mypve.report"])
-    before = capsys.readouterr()
+    write_report(repository.run("git rev-parse HEAD").strip() if is_signed else "unknown")
+    assert run(["receipts", "mypve.report"]) == 0
     repository.run(history)
-    assert run(["receipts", "mypve.report"]) == status and before.err == ""
-    errors = capsys.readouterr().err
-    assert has_command_message(errors, "cluster_report", warning) if warning else errors == ""
+    capsys.readouterr()
+    assert run(["receipts", "mypve.report", "--format", "json"]) == is_outdated
+    assert [action["code"] for action in json.loads(capsys.readouterr().out)["next"]] == ["next_outdated"] * is_outdated
+
+
+def test_a_report_from_after_a_revert_passes_also_beside_the_old_one(repository: Repository) -> None:
+    write_report(repository.run("git rev-parse HEAD").strip())
+    repository.run(f"mv mypve.report old.report && {REVERT}")
+    for commit in (repository.run("git rev-parse HEAD").strip(), "unknown"):
+        write_report(commit, ended=int(time.time()) + 1)
+        assert run(["receipts", "old.report", "mypve.report"]) == 0
+
+
+def test_a_clock_that_is_behind_does_not_outdate_a_report(repository: Repository) -> None:
+    repository.run(ADD_USER)
+    repository.commit()
+    write_report("unknown")
+    assert run(["receipts", "mypve.report"]) == 0
+
+
+def test_receipts_warns_of_a_commit_that_the_clone_lacks(repository: Repository, capsys: Capture) -> None:
+    write_report("a" * 40)
+    assert run(["receipts", "mypve.report"]) == 0
+    assert has_command_message(capsys.readouterr().err, "cluster_report", "unknown_commit")
 
 
 def test_one_commit_gives_one_archive_with_its_date(repository: Repository, capsys: Capture) -> None:

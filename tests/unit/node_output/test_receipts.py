@@ -140,6 +140,16 @@ def test_deviation_in_one_receipt_is_reported(changed: dict[str, Any], wanted: l
     assert list_remark_codes(ALL[0], odd, ALL[2]) == wanted
 
 
+@pytest.mark.parametrize(
+    ("future_status", "status", "wanted"), [(0, 0, []), (0, 1, ["next_unsound"]), (1, 0, ["future_failure"])]
+)
+def test_a_receipt_from_the_future_hides_no_other(future_status: int, status: int, wanted: list[str]) -> None:
+    future = build_receipt("pve2", status=future_status, ended=f"{NOW + 3600} x")
+    summary = summarize_receipts([ALL[0], build_receipt("pve2", status=status), future, ALL[2]], BUILT, NOW)
+    assert [remark.code for remark in summary.inconsistencies + summary.next_actions] == wanted
+    assert [remark.code for remark in summary.ignored] == ["future"]
+
+
 def test_conflicting_host_entries_and_unreachable_nodes_are_reported() -> None:
     lines = build_receipt_bytes("pve2").decode().splitlines()[:-1]
     odd = parse_receipt("x", append_digest([line.replace("10.0.0.1 pve1.", "10.0.0.77 pve1.") for line in lines]))
