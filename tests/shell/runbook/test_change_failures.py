@@ -219,6 +219,7 @@ def test_an_address_change_is_complete_only_if_each_command_succeeds(shell: Shel
         failing("env") + succeeding("has_ha"): Outcome(1, "", "systemctl start pve-ha-crm"),
         failing("env") + succeeding("is_ha_disarmed"): Outcome(1, "", "arm-ha"),
         failing("sh"): Outcome(1),
+        "env() { return 2; }; sh() { return 2; }": Outcome(0, "pvecm record"),
         printing("resolve_host", "10.0.0.1"): Outcome(1, "", "not the first address"),
         failing("systemctl"): Outcome(1, "", "not back in the cluster"),
         failing("is_announced"): Outcome(1, "", "not back in the cluster"),

@@ -149,6 +149,16 @@ def test_back_hands_drift_detection_over_to_the_new_script(node: ScriptedNode) -
     assert "apply --only watch" in node.call("renew_node_setup").stdout
 
 
+@pytest.mark.not_quick
+def test_back_goes_on_after_a_step_that_leaves_a_task(node: ScriptedNode) -> None:
+    node.set_version("9.0.3")
+    node.write(LOCK, "format 2\nchanged release\n")
+    node.write("var/lib/pvegen/small/watch/look")
+    (node.folder / "pve1.sh").write_text('step_packages() { :; }\nstep_watch() { :; }\n[ "$1" = verify ] || exit 2\n')
+    done = node.call("main", "back")
+    assert done.returncode == 0 and "apply --only packages" in done.stdout and "apply --only watch" in done.stdout
+
+
 @pytest.mark.parametrize("action", ["", "guests", "packages", "back"])
 def test_the_script_of_another_cluster_is_refused(node: ScriptedNode, action: str) -> None:
     node.write("etc/corosync/corosync.conf", "totem {\n  cluster_name: smaller\n}\n")
