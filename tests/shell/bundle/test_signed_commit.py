@@ -151,6 +151,7 @@ def test_a_report_from_after_a_revert_passes_also_beside_the_old_one(repository:
 
 def test_a_clock_that_is_behind_does_not_outdate_a_report(repository: Repository) -> None:
     repository.run(ADD_USER)
+    assert run(["build", "site/cluster.toml", "--no-lint"]) == 0
     repository.commit()
     write_report("unknown")
     assert run(["receipts", "mypve.report"]) == 0
