@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f473fa49b0006e1522216adac7b3a0e901cccacf6b3323341325b9349216f56e'
+digest='7a1fd65f22d830377326fd2ac59b01c7546e16f36cd22fb49bf2438ea7c5b558'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -4133,7 +4133,7 @@ is_api_port_rejected() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 5c4694cd2f7e09cf7e6c51ec185ad62d611e4b0f41b7a2aefdedf204d1061a6a
+# CHAPTER objects d8edd4b6ce338c4454dffdde4cccffce3a586de89e57e16fd21e78b47f2d1355
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -4432,9 +4432,10 @@ thing_is() {
     set_object_file "$thing"
     thing_differs=$({ list_present_values "$thing"; list_default_values "$thing"; } | perl -e '
         my ($exists, $always, $file, $default_lines, @words) = @ARGV;
-        my (%has, %is_hidden, %wants, %unset, @diff, @options);
+        my (%has, %is_hidden, %restored, %wants, %unset, @diff, @options);
         for (<STDIN>) {
             my ($mark, $key, $value) = /^(\S+) (\S+) (.*)/ or next;
+            $restored{$key} = $value if $mark eq "default" && $file eq "domains.cfg";
             next if $mark eq "default" && $has{type};
             $is_hidden{$key} = 1 if $mark eq "hidden";
             # Proxmox VE writes a set in another order each time, which must not make a plan stale.
@@ -4462,6 +4463,12 @@ thing_is() {
         }
         sub normalize_list { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
         sub trim_encoded { $_[0] =~ s/^(?: |%20|%09|%0A)+|(?: |%20|%09|%0A)+$//gr }
+        # Joins the parts that are left of a property string. Two options require a type.
+        sub join_parts {
+            my ($key, @parts) = @_;
+            push @parts, "type=secure" if $key =~ /^(migration|replication)$/ && !grep { /^type=/ } @parts;
+            return join ",", @parts;
+        }
         sub format_options {
             my ($key, $is_hidden, @values) = @_;
             return map { $is_hidden ? ("--$key (hidden)", "hidden --$key $_") : "--$key $_" } @values;
@@ -4469,10 +4476,12 @@ thing_is() {
 
         # An option with several values is repeated.
         for (@words) { push @{$wants{$1}}, $2 if /^(.+?)=(.*)/ }
-        # Of the options to unset, only those count that are set. An empty part stands for the whole option.
+        # Of the options to unset, only those count that are set. An empty part stands for the whole option. Proxmox VE
+        # requires the type of a migration, and restores the comment of a built-in realm (parse_config in Auth::Plugin).
         for (@words) {
             my ($key, $part) = /^unset:([^.]+)\.?(.*)/ or next;
-            $unset{$key}{$part} = 1 if grep { $part eq "" || /(^|,)\Q$part\E=/ } @{$has{$key} || []};
+            my @values = grep { $_ ne $restored{$key} && "$part $_" !~ /^type .*type=secure/ } @{$has{$key} || []};
+            $unset{$key}{$part} = 1 if grep { $part eq "" || /(^|,)\Q$part\E=/ } @values;
         }
         # The backup dialog replaces the notification mode "auto" by its effect (send_notification in PVE::VZDump).
         my $auto_mode = ($wants{mailto} || $has{mailto} || [])->[0] ? "legacy-sendmail" : "notification-system";
@@ -4512,7 +4521,7 @@ thing_is() {
                 # These options require a type.
                 $actual ||= "type=secure" if $key =~ /^(migration|replication)$/;
                 my @others = grep { /^([^=]*)/ && !$named{$1} } split /,/, $actual;
-                $$wanted[0] = join ",", @parts, @others;
+                $$wanted[0] = join_parts($key, @parts, @others);
             }
             # In a schedule, the order matters.
             if ($key eq "schedule" && $how ne "?") {
@@ -4533,10 +4542,13 @@ thing_is() {
             push @options, format_options($key, $keeps_hidden, @$wanted);
         }
 
-        # Unset the deleted options and parts.
+        # Unset the options and parts.
         for my $key (grep { !$described{$_} } sort keys %unset) {
             my $old = join ",", sort @{delete $has{$key}};
-            my $rest = $unset{$key}{""} ? "" : join ",", grep { /^([^=]*)/ && !$unset{$key}{$1} } split /,/, $old;
+            my @kept = grep { /^([^=]*)/ && !$unset{$key}{$1} } split /,/, $old;
+            my $rest = $unset{$key}{""} ? "" : join_parts($key, @kept);
+            # These parts alone mean nothing. A retention without a count would be read as keep-all.
+            $rest = "" if $rest eq "type=secure" || $key eq "prune-backups" && $rest !~ /=[1-9]/;
             my ($shown_old, $shown_rest) = map { $is_hidden{$key} && $_ ne "" ? "(hidden)" : $_ } $old, $rest;
             push @diff, "-$key=$shown_old", "+$key=$shown_rest", "old $key=$old";
             # The objects in user.cfg take an empty value instead (update_user in PVE::API2::User).
@@ -4618,6 +4630,7 @@ find_deleted_keys() {
     case $step in site-*) return 0 ;; esac
     set_resettable_options
     for resettable_option in $resettable_options; do
+        if is_option_unset "$resettable_option" "$@"; then continue; fi
         if ! is_option_described "$resettable_option" "$@"; then
             if ! is_key_recorded "$resettable_option" || ! is_option_set "$resettable_option"; then continue; fi
             if ! has_applied_value "$resettable_option"; then
@@ -4640,6 +4653,16 @@ is_option_described() {
     for option_word in "$@"; do
         case $option_word in "$sought_option"=* | "$sought_option"[:+]=*) ;; *) continue ;; esac
         case ,${option_word#*=} in *"$sought_part"*) return 0 ;; esac
+    done
+    return 1
+}
+
+# is_option_unset OPTION[.PART] WORD...: returns whether one of the words unsets the option, or a part of it.
+is_option_unset() {
+    unset_word=unset:$1
+    shift
+    for option_word in "$@"; do
+        case $option_word in "$unset_word" | "$unset_word".*) return 0 ;; esac
     done
     return 1
 }
@@ -4674,7 +4697,8 @@ warn_of_foreign_value() {
     if [ "$call" = verify ] || [ -z "$makes" ]; then return 0; fi
     value_owner=$thing
     if [ "$thing" = options ]; then value_owner='[datacenter]'; fi
-    note_warning "$1 of $value_owner is no longer described. Its value stays, because it was changed outside pvegen."
+    foreign_key=$(printf '%s' "$1" | sed 's/^location$/&_latitude/; y/.-/__/')
+    note_warning "$1 of $value_owner is no longer described. Its value stays, because it was changed outside pvegen."" ""To delete the option, write unset = [\"$foreign_key\"]."
 }
 
 # print_key_checksums KEYS: prints each line "OBJECT OPTION" with the checksum of its present value. It reads each file
@@ -4868,6 +4892,8 @@ find_reset_keys() {
         reset_option=${possible_reset%%=*}
         if is_option_described "$reset_option" "$@"; then
             object_keys="$object_keys$thing $reset_option$line_break"
+        elif is_option_unset "$reset_option" "$@"; then
+            continue
         elif ! is_key_recorded "$reset_option" || ! differs_from_default "$possible_reset" "$@"; then
             continue
         elif has_applied_value "$reset_option"; then
@@ -4953,9 +4979,23 @@ expect_stated_options() {
     esac
     for judged_option in $judged_options; do
         find_stated_value "$judged_option" "$@"
-        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" \
-            cluster_values "$thing" "$judged_option"
+        if is_option_unset "$judged_option" "$@"; then
+            expect_stated_key "$thing" "${thing%%/*}.$judged_option" '' print_inherited_value "$thing" "$judged_option"
+        else
+            expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" \
+                cluster_values "$thing" "$judged_option"
+        fi
     done
+}
+
+# print_inherited_value OBJECT OPTION: prints the undescribed value that takes effect once the option is unset. Only a
+# backup job inherits one.
+print_inherited_value() {
+    case $1:$2 in job/*:script) ;; *) return 0 ;; esac
+    # The store has the lines of /etc/vzdump.conf that a [[file]] has written. One that is about to change is unknown.
+    if will_provide change /etc/vzdump.conf || will_provide original /etc/vzdump.conf; then return 0; fi
+    grep -q -s -E -e '^(written )?script:' "$state_dir/written/etc/vzdump.conf" "$state_dir/lines/etc/vzdump.conf" ||
+        print_default_hook
 }
 
 # --- Reading the options of cluster objects from /etc/pve, in one spelling for all versions of Proxmox VE
@@ -6550,7 +6590,7 @@ activate_sdn_drafts() {
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys cb91b8cb512d7c49433a1356d9ee91d432cd845c70a0dbdcbdf2338538f8d117
+# CHAPTER stated-keys e5574c84d640e6e40bf7f8f4980c89802a226feac8270f9ece76a95fcd4a2512
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -6577,7 +6617,7 @@ expect_stated_key() {
     elif is_safe_value "$stated_key" "$kept_value"; then
         if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
-        report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
+        report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value" "$1"
     fi
 }
 
@@ -6609,9 +6649,14 @@ is_safe_value() {
     return 1
 }
 
-# report_unsafe_value SUBJECT KEY VALUE: reports the manual task.
+# report_unsafe_value SUBJECT KEY VALUE [FUNCTION]: reports the manual task. FUNCTION has printed the value.
 report_unsafe_value() {
     unsafe_advice="Describe $2 again, with the value that it should have, or set a safe value manually."
+    case ${4:-}:$2 in
+        cluster_values:mode) ;; # Proxmox VE cannot delete it
+        cluster_values:*) unsafe_advice="Describe $2 again, with the value that it should have, or write unset = [\"$2\"]." ;;
+        print_inherited_value:*) unsafe_advice="The job inherits this value from /etc/vzdump.conf. Delete it there, or describe it: in a [[file]] for that path, or as $2 of the job." ;;
+    esac
     if is_verifying; then
         failed --fault "stated.unsafe|subject=$1|key=$2" "$1: $2 is no longer described, but keeps a value that may be unsafe" found "$2 = $3" help "$unsafe_advice"
     else
@@ -8394,7 +8439,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 7da4d6b01088b29a125e15a9b85fa98bcee6df1678ba3c4975d848d3e59c585b
+# RUNTIME 0.17.0 etcnet 8c57446f8f1a5b4b2b6404abe8d1a1c7f420e8c6b22ba276d7240b3f4da29bf7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -16257,6 +16302,13 @@ describe_remove_access() {
         print_effect 3 'can no longer log in'
     fi
     print_change_difference
+}
+
+# --- Hook scripts of backup jobs
+
+# print_default_hook: prints the hook of the jobs that have none of their own (new in PVE::VZDump).
+print_default_hook() {
+    query_file /etc/vzdump.conf | sed -n 's/^script:[[:space:]]*\(.*[^[:space:]]\).*/\1/p' | tail -n 1
 }
 
 # --- Undoing what the command of a [[file]] has produced: it runs again after the file is restored or removed.

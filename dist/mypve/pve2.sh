@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b6fdbc9d9f245b911f1a96759193218616511c65254f94faceb03ad280393dcc'
+digest='7e2655b4a1ebdcd4ac056fadf0c708cdab3fe6bf951faffceeeeec0cd09241a5'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6448,7 +6448,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 7da4d6b01088b29a125e15a9b85fa98bcee6df1678ba3c4975d848d3e59c585b
+# RUNTIME 0.17.0 etcnet 8c57446f8f1a5b4b2b6404abe8d1a1c7f420e8c6b22ba276d7240b3f4da29bf7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14311,6 +14311,13 @@ describe_remove_access() {
         print_effect 3 'can no longer log in'
     fi
     print_change_difference
+}
+
+# --- Hook scripts of backup jobs
+
+# print_default_hook: prints the hook of the jobs that have none of their own (new in PVE::VZDump).
+print_default_hook() {
+    query_file /etc/vzdump.conf | sed -n 's/^script:[[:space:]]*\(.*[^[:space:]]\).*/\1/p' | tail -n 1
 }
 
 # --- Undoing what the command of a [[file]] has produced: it runs again after the file is restored or removed.

@@ -28,6 +28,7 @@ from pvegen.comparison.rules import assess_edit
 from pvegen.comparison.surviving_keys import SurvivingKey, find_surviving_keys
 from pvegen.comparison.table_rules import find_diff_rules, list_diff_rules
 from pvegen.comparison.text_changes import list_changed_lines, summarize_value
+from pvegen.comparison.unset_edits import resolve_unset
 from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
 from pvegen.describe.model.description import Description
@@ -204,18 +205,11 @@ class _EffectFinder:
     def _assess_key_change(
         self, change: KeyChange, steps: list[ChangedStep], dropped: Sequence[DroppedObject]
     ) -> Change:
-        """Returns one changed key or table with its effects.
-
-        Each affected step starts with the risk from its metadata file. Four corrections follow, in this order: the rule
-        of the edited table or key, the rules for network steps, those for removals, and the table's `refine_risk`.
-        """
+        """Returns one changed key or table with its effects."""
         edit = Edit(change.kind, change.path, change.was, change.now, steps, self.all_steps, self._old, self._new)
 
-        steps = assess_edit(edit)
-        steps = correct_network_steps(edit, steps)
-        steps = correct_removal_steps(edit, steps, change.made, dropped)
-        refined_risks = find_diff_rules(change.path).refine_risk(edit)
-        steps = [step._replace(risk=refined_risks.get(step.risk, step.risk)) for step in steps]
+        assessed = (step for one in resolve_unset(edit) for step in _assess_steps(one, change.made, dropped))
+        steps = list(dict.fromkeys(assessed))
         self._explained.update((step.node, step.step) for step in steps)
 
         reported = [step for step in steps if step.node not in self._unchanged_nodes or step.risk in UPDATE_RISKS]
@@ -242,6 +236,19 @@ class _EffectFinder:
 
         new_without_change = _plan_scripts_or_fall_back(change.unmade, self._new.target, self._old.scripts)
         return find_changed_steps(new_without_change, self._new.scripts)
+
+
+def _assess_steps(edit: Edit, edited: Description, dropped: Sequence[DroppedObject]) -> list[ChangedStep]:
+    """Returns the steps of an edit with their risks. `edited` is the old description with only this edit.
+
+    Each step starts with the risk from its metadata file. Four corrections follow, in this order: the rule of the
+    edited table or key, the rules for network steps, those for removals, and the table's `refine_risk`.
+    """
+    steps = assess_edit(edit)
+    steps = correct_network_steps(edit, steps)
+    steps = correct_removal_steps(edit, steps, edited, dropped)
+    refined_risks = find_diff_rules(edit.path).refine_risk(edit)
+    return [step._replace(risk=refined_risks.get(step.risk, step.risk)) for step in steps]
 
 
 def _find_unchanged_nodes(before: Mapping[str, NodeCode], after: Mapping[str, NodeCode]) -> set[str]:

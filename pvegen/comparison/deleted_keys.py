@@ -1,28 +1,28 @@
 """Finds the keys that a new description no longer has, and decides what happens to each of their settings.
 
 That outcome is the key's fate. If `comment` is deleted from a [[user]], for example, the comment either stays in
-Proxmox VE (KEEPS_VALUE) or is unset (UNSET). A key with a safer default returns to it by a plan (RESET).
-A backup job that loses its selection of guests covers all (WIDENED).
+Proxmox VE (KEEPS_VALUE) or is unset (UNSET), as is any key that `unset` names.
+A key with a safer default returns to it by a plan (RESET). A backup job that loses its selection of guests
+covers all (WIDENED).
 
 A path names a key, as in ("user", 0, "comment").
 """
 
-import json
 from collections.abc import Iterator
 from typing import Any
 
 from pvegen.comparison.key_changes import find_description_changes
-from pvegen.comparison.key_defaults import find_key_default
 from pvegen.comparison.names import name_path
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.lookup import format_table_name
 from pvegen.describe.model.spelling import spell_key
 from pvegen.document.source import Path
+from pvegen.pve.access import SYNC
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
-from pvegen.pve.deleted_keys import is_reset_if_deleted, is_unset_if_deleted, load_deleted_keys
+from pvegen.pve.deleted_keys import format_undoing_line, is_reset_if_deleted, is_unset_if_deleted
 from pvegen.pve.removal import load_removal_kinds
-from pvegen.pve.storage import PORTS, get_content_types
+from pvegen.pve.unset import can_unset, list_unset_keys
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.fates import Fate
@@ -44,7 +44,7 @@ def list_deleted_keys(old: View, new: View) -> Iterator[DroppedObject]:
     for change in find_description_changes(old.description, new.description):
         description, path = change.shown
         if change.kind == "removed":
-            yield from _list_keys_of_built_in_object(description, path)
+            yield from _list_keys_of_built_in_object(description, path, new)
         if change.kind != "changed" or not _is_reported(description, path, change.now, new.description):
             continue
         if deleted := judge_deleted_key(description, path, new):
@@ -74,14 +74,15 @@ def judge_deleted_key(old: Description, path: Path, new: View) -> DroppedObject 
         return None  # a firewall that was never configured is then enabled
     if table_name == "time" and not new.description.time.servers:
         return None  # a plan undoes the whole table
+    entry = find_new_entry(old, path[:-1], new.description)
     if table_name == "backup" and key in _JOB_FATES:
         fate = _JOB_FATES[key]
-    elif is_unset_if_deleted(table_name, key):
+    elif is_unset_if_deleted(table_name, key) or key in list_unset_keys(entry):
         fate = Fate.UNSET
     elif is_reset_if_deleted(table_name, key) or (table_name, key) == ("firewall.ipset", "cidr"):
         fate = Fate.RESET
     elif _get_table(old, path[:-1]).KEYS[key].is_unmanaged_if_omitted:
-        return _describe_kept_key(old, path)
+        return _describe_kept_key(old, path, entry, new)
     else:
         return None
 
@@ -114,41 +115,41 @@ def _is_reported(old: Description, path: Path, value: Any, new: Description) -> 
     return not is_replaced(old, path, new)
 
 
-def _list_keys_of_built_in_object(old: Description, path: Path) -> Iterator[DroppedObject]:
+def _list_keys_of_built_in_object(old: Description, path: Path, new: View) -> Iterator[DroppedObject]:
     """Yield the keys of a deleted table whose object, such as root@pam, stays with all its options."""
     kind, table = load_removal_kinds().get(format_table_name(path)), _get_table(old, path)
     if kind is None or name_path(path, old).removeprefix(kind.prefix) not in kind.built_in:
         return
     for key in table.list_explicit_keys():
         if table.KEYS[key].is_unmanaged_if_omitted:
-            yield _describe_kept_key(old, (*path, key))
+            yield _describe_kept_key(old, (*path, key), table, new)
 
 
-def _describe_kept_key(old: Description, path: Path) -> DroppedObject:
-    """Return a key that keeps its value, with the line that would undo it."""
-    name = name_path(path, old)
-    return DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, command=(), undoing_line=_find_undoing_line(old, path))
+def _describe_kept_key(old: Description, path: Path, entry: Any, view: View) -> DroppedObject:
+    """Return a key that keeps its value, with the line that would undo it. `entry` is its table after the deletion."""
+    table_name, key, name = format_table_name(path[:-1]), str(path[-1]), name_path(path, old)
+    kept = DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, command=())
+    has_lost_its_job = table_name == "realm" and key in SYNC and entry.sync_time is None
+    if has_lost_its_job or (table_name == "backup" and not _has_named_jobs(view)):
+        return kept
+    if can_unset(table_name, entry, key):
+        return kept._replace(owner=name_path(path[:-1], old), unset=(*entry.unset, spell_key(key)))
+    return kept._replace(undoing_line=format_undoing_line(table_name, key))
 
 
-def _find_undoing_line(old: Description, path: Path) -> str | None:
-    """Return the line that sets a key to Proxmox VE's default, "" if no value does, or None if that is unknown."""
-    table_name = format_table_name(path[:-1])
-    table = _get_table(old, path[:-1])
-    key = str(path[-1])
-
-    value = load_deleted_keys()["undone_by"].get(f"{table_name}.{key}")
-    if table_name == "storage" and key == "content":
-        storage_with_defaults = type(table)(id=table.id, type=table.type)
-        value = list(get_content_types(storage_with_defaults))
-    if table_name == "storage" and key == "port":
-        value = PORTS[table.type]
-
-    if value is None:
-        has_known_defaults = table_name == "datacenter" or table_name in load_removal_kinds()
-        if not has_known_defaults:
-            return None
-        value = find_key_default(table_name, type(table), key)
-    return "" if value is None else f"{spell_key(key)} = {json.dumps(value)}"
+def find_new_entry(old: Description, path: Path, new: Description) -> Any:
+    """Return the new description's version of the table at `path`, or the old one if it has none."""
+    old_entry = _get_table(old, path)
+    entry: Any = new
+    for depth, part in enumerate(path, 1):
+        if isinstance(part, str):
+            entry = getattr(entry, part)
+            continue
+        identity = _get_table(old, path[:depth]).identify()
+        entry = next((other for other in entry if other.identify() == identity), None)
+        if entry is None:
+            return old_entry
+    return old_entry if entry is None else entry
 
 
 def _get_table(description: Description, path: Path) -> Any:

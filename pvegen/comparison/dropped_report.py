@@ -72,7 +72,8 @@ def _list_lines(dropped: Sequence[DroppedObject], quote: Callable[[str], str]) -
             yield from _explain_staying_objects(items, quote)
             continue
         for item in items:
-            yield 1, _format_item(item, quote)
+            text = _explain_kept_option(item, items, quote) if fate == Fate.KEEPS_VALUE else _format_item(item, quote)
+            yield 1, text
         if fate == Fate.REMOVED and any(item.kind == "sync" for item in items):
             yield 0, _format("after_sync")
 
@@ -80,8 +81,6 @@ def _list_lines(dropped: Sequence[DroppedObject], quote: Callable[[str], str]) -
 def _format_item(item: DroppedObject, quote: Callable[[str], str]) -> str:
     if item.fate in _HOST_FATES:
         return _format("on_nodes", name=quote(item.name), nodes=", ".join(item.nodes))
-    if item.fate == Fate.KEEPS_VALUE:
-        return _explain_kept_option(item, quote)
     return _explain_removal(item, quote) if item.fate == Fate.REMOVED else quote(item.name)
 
 
@@ -98,12 +97,16 @@ def _explain_removal(item: DroppedObject, quote: Callable[[str], str]) -> str:
     return _format("removed_with", name=quote(item.name), command=quote(command))
 
 
-def _explain_kept_option(option: DroppedObject, quote: Callable[[str], str]) -> str:
-    """Names a deleted key whose value stays in effect, with the description line that would reset it, if known."""
-    name = quote(option.name)
-    if option.undoing_line:
-        return _format("option_undone_by", name=name, line=quote(option.undoing_line))
-    return name if option.undoing_line is None else _format("option_without_value", name=name)
+def _explain_kept_option(option: DroppedObject, kept: Sequence[DroppedObject], quote: Callable[[str], str]) -> str:
+    """Names a deleted key whose value stays in effect, with the description line that would undo it, if there is one.
+
+    A table can have `unset` only once, so that line has all `kept` keys of the object.
+    """
+    name, line = quote(option.name), option.undoing_line
+    if option.unset:
+        keys = dict.fromkeys(key for other in kept if other.owner == option.owner for key in other.unset)
+        line = f"unset = {json.dumps(list(keys))}"
+    return _format("option_undone_by", name=name, line=quote(line)) if line else name
 
 
 def _explain_staying_objects(

@@ -10,7 +10,7 @@ _KEY_LISTS = ("root_keys", "keys", "signers")
 _UNORDERED = {
     *_KEY_LISTS, "accepted_warnings", "allow", "blacklist", "cidr", "content", "days", "deny", "except", "exclude",
     "groups", "guests", "harmless_values", "imported", "install", "mailto", "management", "nodes", "privileges",
-    "read_only", "remove", "roles", "ssh_host_keys", "storages", "tables", "tokens", "users",
+    "read_only", "remove", "roles", "ssh_host_keys", "storages", "tables", "tokens", "unset", "users",
 }  # fmt: skip
 # A command is one value, although it is written as a list of words.
 _COMMANDS = ("run", "validate")

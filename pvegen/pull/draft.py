@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
+from pvegen.describe.model.spelling import spell_key
 from pvegen.document.editor import TomlEditor
 from pvegen.document.source import Path
 from pvegen.pull.changes import Change
@@ -196,6 +197,10 @@ def _set_values(locate: _Locator, entry: Entry, edits: Sequence[Values]) -> None
     """Change the keys of a table. Each edit has the keys of one setting."""
     present = dict(entry.values)
     for values in edits:
+        # A key that gets a value leaves `unset`.
+        if unset := present.get("unset"):
+            set_keys = {spell_key(key) for key, value in values.items() if value is not None}
+            values = values | {"unset": [key for key in unset if key not in set_keys] or None}
         deleted = [key for key in values if values[key] is None and present.get(key) is not None]
         for key, value in values.items():
             path, old = (*entry.path, key), present.get(key)

@@ -9,6 +9,7 @@ from functools import cache
 from typing import Any
 
 from pvegen.comparison.key_defaults import find_key_default
+from pvegen.describe.model.spelling import spell_key
 from pvegen.pull.entries import get_table_class, load_rules
 from pvegen.tables.pull_rules import Entry, Values
 
@@ -22,13 +23,18 @@ def is_unchanged(table: str, key: str, old: Values, new: Values) -> bool:
     return _get_meaning(table, key, old) == _get_meaning(table, key, new) or rules.is_side_effect(key, old, new)
 
 
+def is_unset(values: Values, key: str) -> bool:
+    """Return whether an entry has the key in `unset`."""
+    return spell_key(key) in values.get("unset", ())
+
+
 def is_applied(entry: Entry, key: str) -> bool:
     """Return whether a script sets this key of a described entry.
 
     An omitted key is normally left unchanged. Some omitted keys are applied as empty:
     a backup job without `guests` loses its list of guests.
     """
-    if key in entry.values:
+    if key in entry.values or is_unset(entry.values, key):
         return True
     return f"{entry.table}.{key}" in load_rules()[entry.table].ALWAYS_APPLIED
 

@@ -27,12 +27,14 @@ from typing import Any
 
 from pvegen.describe.derivation.cluster_objects import list_cluster_objects
 from pvegen.describe.derivation.views import View
+from pvegen.describe.model.spelling import spell_key
 from pvegen.pull.changes import Change, Conflict, Differences
 from pvegen.pull.entries import Settings, list_entries, list_settings, load_rules
-from pvegen.pull.meaning import get_default, is_applied, is_unchanged, subtract_items
+from pvegen.pull.meaning import get_default, is_applied, is_unchanged, is_unset, subtract_items
 from pvegen.pull.ordered import find_edited_entries, list_ordered_arrays
 from pvegen.pull.snapshot import Snapshot
 from pvegen.pve.removal_patterns import matches_any_pattern
+from pvegen.pve.unset import has_stored_default
 from pvegen.tables.pull_rules import Entry, Values
 
 
@@ -119,6 +121,7 @@ class _Merge:
 
             change = Change("set", entry, values)
             is_edited = not all(is_unchanged(entry.table, key, applied, entry.values) for key in keys)
+            is_edited |= any(is_unset(applied, key) != is_unset(entry.values, key) for key in keys)
             if self._has_new_secret(entry) and not any(key in new for key in keys):
                 self._differences.secret.append(change)
             elif is_edited or any(self._is_deletion_pending(entry, key, old) for key in values):
@@ -143,6 +146,8 @@ class _Merge:
 
     def _is_deletion_pending(self, entry: Entry, key: str, old: Values) -> bool:
         """Return whether the description lacks a key, and the last apply has yet to clear its value."""
+        if has_stored_default(entry.table, key):
+            return False
         return key not in entry.values and is_applied(entry, key) and bool(old.get(key))
 
     def _add_deleted_guests(self, then: Entry) -> Values:
@@ -166,6 +171,7 @@ class _Merge:
         unknown = {
             key for snapshot in (self._then, self._now) for key in snapshot.reading.unknown_keys.get(entry.name, ())
         }
+        unknown.add("unset")  # only a description has it
         keys = [key for key in old | new if key not in unknown and f"{entry.table}.{key}" not in rules.IGNORED]
         changed = [key for key in keys if old.get(key) != new.get(key)]
         if entry.table in rules.ORDERED:
@@ -275,7 +281,10 @@ def _find_alternatives(table: str, key: str) -> tuple[str, ...]:
 
 
 def _select_keys(values: Values, keys: Iterable[str]) -> Values:
-    return {key: values[key] for key in keys if key in values}
+    selected = {key: values[key] for key in keys if key in values}
+    if unset := [spell_key(key) for key in keys if is_unset(values, key)]:
+        selected["unset"] = unset
+    return selected
 
 
 def _index_names(names: Iterable[str]) -> dict[str, int]:
@@ -285,6 +294,9 @@ def _index_names(names: Iterable[str]) -> dict[str, int]:
 def _merge_value(entry: Entry, key: str, old: Values, new: Values) -> Any:
     """Return the value that a described entry needs for a key, or None if it must lack the key."""
     table, described = entry.table, entry.values.get(key)
+    if is_unset(entry.values, key) and not has_stored_default(table, key):
+        # A script deletes such an option even if it has its default value.
+        return new.get(key) if old.get(key) != new.get(key) else None
     if is_unchanged(table, key, old, new) or is_unchanged(table, key, entry.values, new):
         return described
     if not isinstance(described, list):

@@ -76,6 +76,7 @@ KEYBOARDS = (
 NAMED_JOBS_SINCE = "7.1"
 ZSTD_SINCE = "6.2"
 _JOB_KEYS_SINCE = {"pool": "6.0", "comment": NAMED_JOBS_SINCE, "schedule": NAMED_JOBS_SINCE, "notes_template": "7.2"}
+_JOB_KEYS_SINCE["unset"] = NAMED_JOBS_SINCE  # no script changes a job in vzdump.cron
 _JOB_KEYS_SINCE |= {key: option.since for key, option in load_options()["backup"].items()}
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 

@@ -1,5 +1,6 @@
 """Loads deleted_keys.toml, which says what happens to an option when its key is deleted from the description."""
 
+import json
 import os
 from functools import cache
 from typing import Any
@@ -27,6 +28,12 @@ def is_unset_if_deleted(table: str, key: str) -> bool:
     if option := load_options().get(table, {}).get(key):
         names = {option.name, f"{option.name}.{option.part}"}
     return not names.isdisjoint(load_deleted_keys()["unset"].get(table, ()))
+
+
+def format_undoing_line(table: str, key: str) -> str:
+    """Return the line that gives a key which cannot be unset its default, or "" if no value does."""
+    value = load_deleted_keys()["undone_by"].get(f"{table}.{key}")
+    return "" if value is None else f"{key} = {json.dumps(value)}"
 
 
 def list_resettable_options() -> dict[str, list[str]]:

@@ -24,7 +24,8 @@ class DroppedObject(NamedTuple):
     - `command`: the command that removes it; empty if only the node knows the command.
     - `exclusive_tables`: the value of `tables` in [exclusive] with which a plan would remove it; empty if none would.
     - `nodes`: for a setting of the operating system, the nodes that lose it.
-    - `undoing_line`: the line of a description that undoes an option; "" if no value does, and None if that is unknown.
+    - `undoing_line`: the line of a description that undoes an option, if `unset` cannot.
+    - `owner`, `unset`: the name of an option's object, and the value of its key `unset` that deletes the option.
     """
 
     kind: str
@@ -34,4 +35,6 @@ class DroppedObject(NamedTuple):
     command: tuple[str, ...]
     exclusive_tables: tuple[str, ...] = ()
     nodes: tuple[str, ...] = ()
-    undoing_line: str | None = None
+    undoing_line: str = ""
+    owner: str = ""
+    unset: tuple[str, ...] = ()

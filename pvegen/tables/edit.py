@@ -35,6 +35,7 @@ class Edit(NamedTuple):
     - `was`, `now`: the old and the new value of a key, or the name of a table. None means that it is absent.
     - `steps`: the steps of the node scripts that this edit alone changes, each with the default risk of that step.
     - `all_steps`: the steps that all edits together change.
+    - `is_unset`: whether the new description has the key in `unset`, so that its default or inherited value applies.
     """
 
     kind: str
@@ -45,6 +46,7 @@ class Edit(NamedTuple):
     all_steps: list[ChangedStep]
     old: Side
     new: Side
+    is_unset: bool = False
 
     @property
     def entry_index(self) -> int:

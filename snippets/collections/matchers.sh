@@ -18,6 +18,9 @@ want_matcher() {
         shift
         case $matcher_word in
             match-*=* | mode=* | invert-match=*) described_conditions=$described_conditions$matcher_word$line_break ;;
+            unset:mode) described_conditions=${described_conditions}mode=all$line_break ;;
+            unset:invert-match) described_conditions=${described_conditions}invert-match=0$line_break ;;
+            unset:match-*) described_conditions=$described_conditions${matcher_word#*:}=$line_break ;;
             *) set -- "$@" "$matcher_word" ;;
         esac
     done

@@ -27,7 +27,7 @@
 {% endfor %}
 {% set pausable = namespace(things=[]) %}
 {% for thing in things if thing.thing.rpartition("/")[0] in ("ha/rules.cfg", "notifications.cfg", "replication.cfg", "status.cfg") %}
-{% if "disable=0" not in thing.words and "disable=1" not in thing.words %}
+{% if "disable=0" not in thing.words and "disable=1" not in thing.words and "unset:disable" not in thing.words %}
 {% set pausable.things = pausable.things + [thing.thing] %}
 {% endif %}
 {% endfor %}

@@ -6,8 +6,8 @@ step_sdn() {
 {% set listed = namespace(text="") %}
 {% for thing in things %}
 {% set listed.text = listed.text ~ "\n" ~ thing.thing %}
-{% for word in thing.words if "=" in word %}
-{% set listed.text = listed.text ~ " " ~ word.partition("=")[0] %}
+{% for word in thing.words if "=" in word or word.startswith("unset:") %}
+{% set listed.text = listed.text ~ " " ~ word.partition("=")[0].removeprefix("unset:") %}
 {% endfor %}
 {% endfor %}
 described_sdn={{ listed.text | lines }}

@@ -2,6 +2,7 @@
 #   @file FILE       the following lines belong to FILE, which is "cluster" or "node/NAME"
 #   @manage FILE     FILE is merged; the described lines of any other file are ignored
 #   @complete        the current section lists all of its entries
+#   @unset OPTION    FILE must not have this option
 #   @exclusive       undescribed objects are drift
 #   @except PATTERN  except for those whose names match
 #   @recorded KEYWORD NAME    a line of the cluster's record; see record.awk
@@ -20,6 +21,7 @@
 /^@file / { File = $2; Current["have"] = Current["want"] = "none"; next }
 /^@manage / { Files[++FileCount] = $2; next }
 /^@complete$/ { IsComplete[File, Current["want"]] = 1; next }
+/^@unset / { IsUnset[File, $2] = 1; next }
 /^@exclusive$/ { IsExclusive = 1; next }
 /^@recorded firewall-value / { CommentChecksum[get_identity("firewall/" $3)] = $4 }
 /^@recorded / { Recorded[$2, get_identity("firewall/" $3)] = "firewall/" $3; next }

@@ -11,7 +11,7 @@ function format_unsafe_option(entry,    kind, value) {
 }
 
 function is_deleted_option(entry,    name) {
-    name = format_unsafe_option(entry)
+    name = (File, Key[entry]) in IsUnset ? "" : format_unsafe_option(entry)
     return name != "" && !(entry in IsDescribed) && is_recorded("firewall-option", name) && !is_excepted(name)
 }
 
@@ -28,6 +28,7 @@ function record_options(    i, entry, name, is_applied) {
 }
 
 function keep_or_remove_option(entry) {
+    if ((File, Key[entry]) in IsUnset) return report_change("-", Value[entry], 0)
     if (!is_deleted_option(entry)) return put_line(Text[entry], 0)
     print "undescribed", format_unsafe_option(entry)
     if (IsRemoving) report_change("-", Value[entry], 0)

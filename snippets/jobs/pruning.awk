@@ -51,6 +51,7 @@ function set_option(object, key, value) {
     if (key == "vmid" && value != "") Options[object, "pool"] = ""
     if (key == "all" && value == "1" && Stage != "") Options[object, "vmid"] = Options[object, "pool"] = ""
     if (key ~ /^(vmid|exclude)$/) gsub(/[; ]+/, ",", value)
+    if (object == "storage/local" && key == "prune-backups") HasLocalRetention = 1
     Options[object, key] = value
 }
 
@@ -79,11 +80,12 @@ function get_count(retention, key) {
     return match(retention, key "=[0-9]+") ? substr(retention, RSTART + length(key) + 1) + 0 : 0
 }
 
-# Returns the retention in one spelling, or "" if the job deletes nothing.
+# Returns the retention in one spelling, or "" if the job deletes nothing. While storage.cfg lacks the storage "local",
+# that keeps all backups, unless this run changes or unsets its retention.
 function get_retention(job, storage, defaults,    text, i, retention) {
     if (is_off(get_option(job, "remove", Options[defaults, "remove"]))) return ""
     text = get_option(defaults, "prune-backups", Version + 0 < 7 ? "keep-last=1" : "")
-    if (storage == "local" && Options["storage/local", "type"] == "") text = ""
+    if (storage == "local" && Options["storage/local", "type"] == "" && !HasLocalRetention) text = ""
     text = get_option(job, "prune-backups", get_option("storage/" storage, "prune-backups", text))
     for (i = 1; i <= KeyCount; i++)
         if (get_count(text, KeepKeys[i])) retention = retention "," KeepKeys[i] "=" get_count(text, KeepKeys[i])

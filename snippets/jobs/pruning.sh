@@ -169,12 +169,12 @@ print_vzdump_conf() {
     cat "$(existing /etc/vzdump.conf)"
 }
 
-# list_later_job_changes: prints "OBJECT KEY VALUE" for the schedules and guests of the jobs that this step has yet to
+# list_later_job_changes: prints "OBJECT KEY [VALUE]" for the schedules and guests of the jobs that this step has yet to
 # handle. A job that the plan removes counts as disabled.
 list_later_job_changes() {
     printf '%s\n' "${described_job_options:-}" | awk -v handled=" $described " \
         -v keys=" $frequency_options $coverage_options " '
-        !index(handled, " " $1 " ") && sub(/:?=/, " ") && index(keys, " " $2 " ")'
+        !index(handled, " " $1 " ") && sub(/:?=| unset:/, " ") && index(keys, " " $2 " ")'
     if is_following_plan; then
         printf '%s\n' "${approved_plan:-}" | sed -n 's|^change exclusive removal \(job/.*\)|\1 enabled 0|p'
     elif is_making_plan; then

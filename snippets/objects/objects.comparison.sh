@@ -20,9 +20,10 @@ thing_is() {
     set_object_file "$thing"
     thing_differs=$({ list_present_values "$thing"; list_default_values "$thing"; } | perl -e '
         my ($exists, $always, $file, $default_lines, @words) = @ARGV;
-        my (%has, %is_hidden, %wants, %unset, @diff, @options);
+        my (%has, %is_hidden, %restored, %wants, %unset, @diff, @options);
         for (<STDIN>) {
             my ($mark, $key, $value) = /^(\S+) (\S+) (.*)/ or next;
+            $restored{$key} = $value if $mark eq "default" && $file eq "domains.cfg";
             next if $mark eq "default" && $has{type};
             $is_hidden{$key} = 1 if $mark eq "hidden";
             # Proxmox VE writes a set in another order each time, which must not make a plan stale.
@@ -50,6 +51,12 @@ thing_is() {
         }
         sub normalize_list { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
         sub trim_encoded { $_[0] =~ s/^(?: |%20|%09|%0A)+|(?: |%20|%09|%0A)+$//gr }
+        # Joins the parts that are left of a property string. Two options require a type.
+        sub join_parts {
+            my ($key, @parts) = @_;
+            push @parts, "type=secure" if $key =~ /^(migration|replication)$/ && !grep { /^type=/ } @parts;
+            return join ",", @parts;
+        }
         sub format_options {
             my ($key, $is_hidden, @values) = @_;
             return map { $is_hidden ? ("--$key (hidden)", "hidden --$key $_") : "--$key $_" } @values;
@@ -57,10 +64,12 @@ thing_is() {
 
         # An option with several values is repeated.
         for (@words) { push @{$wants{$1}}, $2 if /^(.+?)=(.*)/ }
-        # Of the options to unset, only those count that are set. An empty part stands for the whole option.
+        # Of the options to unset, only those count that are set. An empty part stands for the whole option. Proxmox VE
+        # requires the type of a migration, and restores the comment of a built-in realm (parse_config in Auth::Plugin).
         for (@words) {
             my ($key, $part) = /^unset:([^.]+)\.?(.*)/ or next;
-            $unset{$key}{$part} = 1 if grep { $part eq "" || /(^|,)\Q$part\E=/ } @{$has{$key} || []};
+            my @values = grep { $_ ne $restored{$key} && "$part $_" !~ /^type .*type=secure/ } @{$has{$key} || []};
+            $unset{$key}{$part} = 1 if grep { $part eq "" || /(^|,)\Q$part\E=/ } @values;
         }
         # The backup dialog replaces the notification mode "auto" by its effect (send_notification in PVE::VZDump).
         my $auto_mode = ($wants{mailto} || $has{mailto} || [])->[0] ? "legacy-sendmail" : "notification-system";
@@ -100,7 +109,7 @@ thing_is() {
                 # These options require a type.
                 $actual ||= "type=secure" if $key =~ /^(migration|replication)$/;
                 my @others = grep { /^([^=]*)/ && !$named{$1} } split /,/, $actual;
-                $$wanted[0] = join ",", @parts, @others;
+                $$wanted[0] = join_parts($key, @parts, @others);
             }
             # In a schedule, the order matters.
             if ($key eq "schedule" && $how ne "?") {
@@ -121,10 +130,13 @@ thing_is() {
             push @options, format_options($key, $keeps_hidden, @$wanted);
         }
 
-        # Unset the deleted options and parts.
+        # Unset the options and parts.
         for my $key (grep { !$described{$_} } sort keys %unset) {
             my $old = join ",", sort @{delete $has{$key}};
-            my $rest = $unset{$key}{""} ? "" : join ",", grep { /^([^=]*)/ && !$unset{$key}{$1} } split /,/, $old;
+            my @kept = grep { /^([^=]*)/ && !$unset{$key}{$1} } split /,/, $old;
+            my $rest = $unset{$key}{""} ? "" : join_parts($key, @kept);
+            # These parts alone mean nothing. A retention without a count would be read as keep-all.
+            $rest = "" if $rest eq "type=secure" || $key eq "prune-backups" && $rest !~ /=[1-9]/;
             my ($shown_old, $shown_rest) = map { $is_hidden{$key} && $_ ne "" ? "(hidden)" : $_ } $old, $rest;
             push @diff, "-$key=$shown_old", "+$key=$shown_rest", "old $key=$old";
             # The objects in user.cfg take an empty value instead (update_user in PVE::API2::User).

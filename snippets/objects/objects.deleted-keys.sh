@@ -27,6 +27,7 @@ find_deleted_keys() {
     case $step in site-*) return 0 ;; esac
     set_resettable_options
     for resettable_option in $resettable_options; do
+        if is_option_unset "$resettable_option" "$@"; then continue; fi
         if ! is_option_described "$resettable_option" "$@"; then
             if ! is_key_recorded "$resettable_option" || ! is_option_set "$resettable_option"; then continue; fi
             if ! has_applied_value "$resettable_option"; then
@@ -49,6 +50,16 @@ is_option_described() {
     for option_word in "$@"; do
         case $option_word in "$sought_option"=* | "$sought_option"[:+]=*) ;; *) continue ;; esac
         case ,${option_word#*=} in *"$sought_part"*) return 0 ;; esac
+    done
+    return 1
+}
+
+# is_option_unset OPTION[.PART] WORD...: returns whether one of the words unsets the option, or a part of it.
+is_option_unset() {
+    unset_word=unset:$1
+    shift
+    for option_word in "$@"; do
+        case $option_word in "$unset_word" | "$unset_word".*) return 0 ;; esac
     done
     return 1
 }
@@ -83,7 +94,8 @@ warn_of_foreign_value() {
     if [ "$call" = verify ] || [ -z "$makes" ]; then return 0; fi
     value_owner=$thing
     if [ "$thing" = options ]; then value_owner='[datacenter]'; fi
-    note_warning {{ m("thing.foreign_value", option=v("$1"), thing=v("$value_owner")) }}
+    foreign_key=$(printf '%s' "$1" | sed 's/^location$/&_latitude/; y/.-/__/')
+    note_warning {{ m("thing.foreign_value", option=v("$1"), thing=v("$value_owner")) }}" "{{ m("thing.unset_do", key=v("$foreign_key")) }}
 }
 
 # print_key_checksums KEYS: prints each line "OBJECT OPTION" with the checksum of its present value. It reads each file

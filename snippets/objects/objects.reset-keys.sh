@@ -18,6 +18,8 @@ find_reset_keys() {
         reset_option=${possible_reset%%=*}
         if is_option_described "$reset_option" "$@"; then
             object_keys="$object_keys$thing $reset_option$line_break"
+        elif is_option_unset "$reset_option" "$@"; then
+            continue
         elif ! is_key_recorded "$reset_option" || ! differs_from_default "$possible_reset" "$@"; then
             continue
         elif has_applied_value "$reset_option"; then
@@ -101,7 +103,21 @@ expect_stated_options() {
     esac
     for judged_option in $judged_options; do
         find_stated_value "$judged_option" "$@"
-        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" \
-            cluster_values "$thing" "$judged_option"
+        if is_option_unset "$judged_option" "$@"; then
+            expect_stated_key "$thing" "${thing%%/*}.$judged_option" '' print_inherited_value "$thing" "$judged_option"
+        else
+            expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" \
+                cluster_values "$thing" "$judged_option"
+        fi
     done
+}
+
+# print_inherited_value OBJECT OPTION: prints the undescribed value that takes effect once the option is unset. Only a
+# backup job inherits one.
+print_inherited_value() {
+    case $1:$2 in job/*:script) ;; *) return 0 ;; esac
+    # The store has the lines of /etc/vzdump.conf that a [[file]] has written. One that is about to change is unknown.
+    if will_provide change /etc/vzdump.conf || will_provide original /etc/vzdump.conf; then return 0; fi
+    grep -q -s -E -e '^(written )?script:' "$state_dir/written/etc/vzdump.conf" "$state_dir/lines/etc/vzdump.conf" ||
+        print_default_hook
 }

@@ -29,7 +29,7 @@ expect_stated_key() {
     elif is_safe_value "$stated_key" "$kept_value"; then
         if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
-        report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
+        report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value" "$1"
     fi
 }
 
@@ -52,9 +52,14 @@ is_safe_value() {
     return 1
 }
 
-# report_unsafe_value SUBJECT KEY VALUE: reports the manual task.
+# report_unsafe_value SUBJECT KEY VALUE [FUNCTION]: reports the manual task. FUNCTION has printed the value.
 report_unsafe_value() {
     unsafe_advice={{ m("stated.unsafe_do", key=v("$2")) }}
+    case ${4:-}:$2 in
+        cluster_values:mode) ;; # Proxmox VE cannot delete it
+        cluster_values:*) unsafe_advice={{ m("stated.unset_do", key=v("$2")) }} ;;
+        print_inherited_value:*) unsafe_advice={{ m("stated.inherited_do", key=v("$2")) }} ;;
+    esac
     if is_verifying; then
         failed {{ fault("stated.unsafe", subject=v("$1"), key=v("$2")) }} found "$2 = $3" help "$unsafe_advice"
     else

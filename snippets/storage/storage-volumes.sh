@@ -30,6 +30,7 @@ check_storage_volumes() {
             select_cut_volumes "$cut_key" "$cut_old" "$cut_new" | summarize_volumes)
         if [ -z "$cut_volumes" ]; then continue; fi
         cut_command=$(as_typed pvesm set "$changed_storage" "--$cut_key" "$cut_new") cut_status=1
+        if [ -z "$cut_new" ]; then cut_command=$(as_typed pvesm set "$changed_storage" --delete "$cut_key"); fi
         refuse_storage_change {{ fault("storage.cuts_volumes", option=v("$cut_key"), id=v("$changed_storage"), volumes=v("$cut_volumes")) }} \
             {{ m("storage.cuts_volumes_do", command=v("$cut_command")) }}
     done <<END
@@ -83,14 +84,14 @@ is_storage_change_safe() {
     if is_word "$1" {{ options | join(" ") }}; then return 0; fi
 {% endfor %}
     case $1 in
-        disable) [ "$3" = 0 ] ;;
-        is_mountpoint) [ "$3" = 0 ] || { has_mountpoint "$@" && value_of "$thing" shared && [ "$value" != 0 ]; } ;;
+        disable) [ "${3:-0}" = 0 ] ;;
+        is_mountpoint) [ "${3:-0}" = 0 ] || { has_mountpoint "$@" && value_of "$thing" shared && [ "$value" != 0 ]; } ;;
         pool) [ "${2:-rbd}" = "$3" ] ;;
         monhost) printf '%s\n' "$2" "$3" | have_common_monitor ;;
         # The "secret" command sets the password or key of the new account along with its name.
         username | domain)
             [ -n "${secret:-}" ] || grep -q -s -x -F -e "[client.$3]" "/etc/pve/priv/ceph/$changed_storage.keyring" ||
-                { [ "$changed_storage_type" = cephfs ] && [ -z "$2" ] && [ "$3" = admin ]; } # the default user
+                { [ "$changed_storage_type" = cephfs ] && [ "${2:-admin}" = "${3:-admin}" ]; } # the default user
             ;;
         *) return 1 ;;
     esac

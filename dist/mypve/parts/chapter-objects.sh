@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 5c4694cd2f7e09cf7e6c51ec185ad62d611e4b0f41b7a2aefdedf204d1061a6a
+# CHAPTER objects d8edd4b6ce338c4454dffdde4cccffce3a586de89e57e16fd21e78b47f2d1355
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -299,9 +299,10 @@ thing_is() {
     set_object_file "$thing"
     thing_differs=$({ list_present_values "$thing"; list_default_values "$thing"; } | perl -e '
         my ($exists, $always, $file, $default_lines, @words) = @ARGV;
-        my (%has, %is_hidden, %wants, %unset, @diff, @options);
+        my (%has, %is_hidden, %restored, %wants, %unset, @diff, @options);
         for (<STDIN>) {
             my ($mark, $key, $value) = /^(\S+) (\S+) (.*)/ or next;
+            $restored{$key} = $value if $mark eq "default" && $file eq "domains.cfg";
             next if $mark eq "default" && $has{type};
             $is_hidden{$key} = 1 if $mark eq "hidden";
             # Proxmox VE writes a set in another order each time, which must not make a plan stale.
@@ -329,6 +330,12 @@ thing_is() {
         }
         sub normalize_list { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
         sub trim_encoded { $_[0] =~ s/^(?: |%20|%09|%0A)+|(?: |%20|%09|%0A)+$//gr }
+        # Joins the parts that are left of a property string. Two options require a type.
+        sub join_parts {
+            my ($key, @parts) = @_;
+            push @parts, "type=secure" if $key =~ /^(migration|replication)$/ && !grep { /^type=/ } @parts;
+            return join ",", @parts;
+        }
         sub format_options {
             my ($key, $is_hidden, @values) = @_;
             return map { $is_hidden ? ("--$key (hidden)", "hidden --$key $_") : "--$key $_" } @values;
@@ -336,10 +343,12 @@ thing_is() {
 
         # An option with several values is repeated.
         for (@words) { push @{$wants{$1}}, $2 if /^(.+?)=(.*)/ }
-        # Of the options to unset, only those count that are set. An empty part stands for the whole option.
+        # Of the options to unset, only those count that are set. An empty part stands for the whole option. Proxmox VE
+        # requires the type of a migration, and restores the comment of a built-in realm (parse_config in Auth::Plugin).
         for (@words) {
             my ($key, $part) = /^unset:([^.]+)\.?(.*)/ or next;
-            $unset{$key}{$part} = 1 if grep { $part eq "" || /(^|,)\Q$part\E=/ } @{$has{$key} || []};
+            my @values = grep { $_ ne $restored{$key} && "$part $_" !~ /^type .*type=secure/ } @{$has{$key} || []};
+            $unset{$key}{$part} = 1 if grep { $part eq "" || /(^|,)\Q$part\E=/ } @values;
         }
         # The backup dialog replaces the notification mode "auto" by its effect (send_notification in PVE::VZDump).
         my $auto_mode = ($wants{mailto} || $has{mailto} || [])->[0] ? "legacy-sendmail" : "notification-system";
@@ -379,7 +388,7 @@ thing_is() {
                 # These options require a type.
                 $actual ||= "type=secure" if $key =~ /^(migration|replication)$/;
                 my @others = grep { /^([^=]*)/ && !$named{$1} } split /,/, $actual;
-                $$wanted[0] = join ",", @parts, @others;
+                $$wanted[0] = join_parts($key, @parts, @others);
             }
             # In a schedule, the order matters.
             if ($key eq "schedule" && $how ne "?") {
@@ -400,10 +409,13 @@ thing_is() {
             push @options, format_options($key, $keeps_hidden, @$wanted);
         }
 
-        # Unset the deleted options and parts.
+        # Unset the options and parts.
         for my $key (grep { !$described{$_} } sort keys %unset) {
             my $old = join ",", sort @{delete $has{$key}};
-            my $rest = $unset{$key}{""} ? "" : join ",", grep { /^([^=]*)/ && !$unset{$key}{$1} } split /,/, $old;
+            my @kept = grep { /^([^=]*)/ && !$unset{$key}{$1} } split /,/, $old;
+            my $rest = $unset{$key}{""} ? "" : join_parts($key, @kept);
+            # These parts alone mean nothing. A retention without a count would be read as keep-all.
+            $rest = "" if $rest eq "type=secure" || $key eq "prune-backups" && $rest !~ /=[1-9]/;
             my ($shown_old, $shown_rest) = map { $is_hidden{$key} && $_ ne "" ? "(hidden)" : $_ } $old, $rest;
             push @diff, "-$key=$shown_old", "+$key=$shown_rest", "old $key=$old";
             # The objects in user.cfg take an empty value instead (update_user in PVE::API2::User).
@@ -485,6 +497,7 @@ find_deleted_keys() {
     case $step in site-*) return 0 ;; esac
     set_resettable_options
     for resettable_option in $resettable_options; do
+        if is_option_unset "$resettable_option" "$@"; then continue; fi
         if ! is_option_described "$resettable_option" "$@"; then
             if ! is_key_recorded "$resettable_option" || ! is_option_set "$resettable_option"; then continue; fi
             if ! has_applied_value "$resettable_option"; then
@@ -507,6 +520,16 @@ is_option_described() {
     for option_word in "$@"; do
         case $option_word in "$sought_option"=* | "$sought_option"[:+]=*) ;; *) continue ;; esac
         case ,${option_word#*=} in *"$sought_part"*) return 0 ;; esac
+    done
+    return 1
+}
+
+# is_option_unset OPTION[.PART] WORD...: returns whether one of the words unsets the option, or a part of it.
+is_option_unset() {
+    unset_word=unset:$1
+    shift
+    for option_word in "$@"; do
+        case $option_word in "$unset_word" | "$unset_word".*) return 0 ;; esac
     done
     return 1
 }
@@ -541,7 +564,8 @@ warn_of_foreign_value() {
     if [ "$call" = verify ] || [ -z "$makes" ]; then return 0; fi
     value_owner=$thing
     if [ "$thing" = options ]; then value_owner='[datacenter]'; fi
-    note_warning "$1 of $value_owner is no longer described. Its value stays, because it was changed outside pvegen."
+    foreign_key=$(printf '%s' "$1" | sed 's/^location$/&_latitude/; y/.-/__/')
+    note_warning "$1 of $value_owner is no longer described. Its value stays, because it was changed outside pvegen."" ""To delete the option, write unset = [\"$foreign_key\"]."
 }
 
 # print_key_checksums KEYS: prints each line "OBJECT OPTION" with the checksum of its present value. It reads each file
@@ -735,6 +759,8 @@ find_reset_keys() {
         reset_option=${possible_reset%%=*}
         if is_option_described "$reset_option" "$@"; then
             object_keys="$object_keys$thing $reset_option$line_break"
+        elif is_option_unset "$reset_option" "$@"; then
+            continue
         elif ! is_key_recorded "$reset_option" || ! differs_from_default "$possible_reset" "$@"; then
             continue
         elif has_applied_value "$reset_option"; then
@@ -820,9 +846,23 @@ expect_stated_options() {
     esac
     for judged_option in $judged_options; do
         find_stated_value "$judged_option" "$@"
-        expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" \
-            cluster_values "$thing" "$judged_option"
+        if is_option_unset "$judged_option" "$@"; then
+            expect_stated_key "$thing" "${thing%%/*}.$judged_option" '' print_inherited_value "$thing" "$judged_option"
+        else
+            expect_stated_key "$thing" "${thing%%/*}.$judged_option" "$found_stated_value" \
+                cluster_values "$thing" "$judged_option"
+        fi
     done
+}
+
+# print_inherited_value OBJECT OPTION: prints the undescribed value that takes effect once the option is unset. Only a
+# backup job inherits one.
+print_inherited_value() {
+    case $1:$2 in job/*:script) ;; *) return 0 ;; esac
+    # The store has the lines of /etc/vzdump.conf that a [[file]] has written. One that is about to change is unknown.
+    if will_provide change /etc/vzdump.conf || will_provide original /etc/vzdump.conf; then return 0; fi
+    grep -q -s -E -e '^(written )?script:' "$state_dir/written/etc/vzdump.conf" "$state_dir/lines/etc/vzdump.conf" ||
+        print_default_hook
 }
 
 # --- Reading the options of cluster objects from /etc/pve, in one spelling for all versions of Proxmox VE

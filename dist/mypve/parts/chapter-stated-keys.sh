@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys cb91b8cb512d7c49433a1356d9ee91d432cd845c70a0dbdcbdf2338538f8d117
+# CHAPTER stated-keys e5574c84d640e6e40bf7f8f4980c89802a226feac8270f9ece76a95fcd4a2512
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -28,7 +28,7 @@ expect_stated_key() {
     elif is_safe_value "$stated_key" "$kept_value"; then
         if [ "$was_unsafe" = yes ] && is_applying; then forget_unsafe_key "$stated_line"; fi
     elif [ -z "$stated_value" ]; then
-        report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value"
+        report_unsafe_value "$stated_subject" "$(printf '%s' "${stated_key##*.}" | tr - _)" "$kept_value" "$1"
     fi
 }
 
@@ -60,9 +60,14 @@ is_safe_value() {
     return 1
 }
 
-# report_unsafe_value SUBJECT KEY VALUE: reports the manual task.
+# report_unsafe_value SUBJECT KEY VALUE [FUNCTION]: reports the manual task. FUNCTION has printed the value.
 report_unsafe_value() {
     unsafe_advice="Describe $2 again, with the value that it should have, or set a safe value manually."
+    case ${4:-}:$2 in
+        cluster_values:mode) ;; # Proxmox VE cannot delete it
+        cluster_values:*) unsafe_advice="Describe $2 again, with the value that it should have, or write unset = [\"$2\"]." ;;
+        print_inherited_value:*) unsafe_advice="The job inherits this value from /etc/vzdump.conf. Delete it there, or describe it: in a [[file]] for that path, or as $2 of the job." ;;
+    esac
     if is_verifying; then
         failed --fault "stated.unsafe|subject=$1|key=$2" "$1: $2 is no longer described, but keeps a value that may be unsafe" found "$2 = $3" help "$unsafe_advice"
     else

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b6fdbc9d9f245b911f1a96759193218616511c65254f94faceb03ad280393dcc'
+digest='7e2655b4a1ebdcd4ac056fadf0c708cdab3fe6bf951faffceeeeec0cd09241a5'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

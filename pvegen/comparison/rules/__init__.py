@@ -45,7 +45,7 @@ def _assess_by_declaration(edit: Edit) -> list[ChangedStep]:
         return edit.set_risk(Risk.IMMUTABLE, lambda step: step.risk in (Risk.CLUSTER_WIDE, Risk.AFFECTS_GUESTS))
 
     key = edit.list_keys()[0]
-    if edit.now == key.default:
+    if edit.now == key.default and not edit.is_unset:
         steps = _assess_deleted_key(edit)
         if steps is not None:
             return steps

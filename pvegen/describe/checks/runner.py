@@ -17,6 +17,7 @@ from pvegen.describe.checks import (
     passwords,
     target_support,
     trust,
+    unset,
     vlans,
 )
 from pvegen.describe.checks.context import CheckContext
@@ -42,6 +43,7 @@ _CHECKS = (
     target_support.check_os_supports_settings,
     entries.check_entries,
     passwords.check_passwords,
+    unset.check_unset_keys,
 )
 
 

@@ -100,7 +100,7 @@ def _check_realm_keys(context: CheckContext, here: Path, realm: Realm) -> None:
     explicit_keys = realm.list_explicit_keys()
     allowed = [key for key in (*realm_type.needs, *realm_type.takes, "comment", "default") if key]
     for name in explicit_keys:
-        if name not in ("name", "type", *allowed):
+        if name not in ("name", "type", "unset", *allowed):
             context.report(
                 "key_of_other_realm_type", (*here, name), underline="key", key=name, type=realm.type, takes=allowed
             )

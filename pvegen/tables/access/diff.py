@@ -98,7 +98,11 @@ def _refine_risk(edit: Edit) -> dict[Risk, Risk]:
         return {Risk.CLUSTER_WIDE: Risk.ACCESS}
     if key in ("comment", "firstname", "lastname", "email", "default", "sync_time", "needs_password"):
         return {}
-    if key in ("sync_removes", "sync_defaults_remove_vanished") and set(edit.now or ()) - set(edit.was or ()):
+    now = edit.now
+    if key == "sync_removes" and edit.is_unset:  # the job inherits it (sync in PVE::API2::Domains)
+        name = edit.old.description.realm[edit.entry_index].name
+        now = next(realm for realm in edit.new.description.realm if realm.name == name).sync_defaults_remove_vanished
+    if key in ("sync_removes", "sync_defaults_remove_vanished") and set(now or ()) - set(edit.was or ()):
         return {Risk.CLUSTER_WIDE: Risk.SYNC_REMOVES}
     return {Risk.CLUSTER_WIDE: Risk.ACCESS}
 

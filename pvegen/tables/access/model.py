@@ -3,7 +3,7 @@
 from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
-from pvegen.describe.model.options import declare_options
+from pvegen.describe.model.options import declare_options, declare_unset
 from pvegen.pve import access as pve_access
 
 
@@ -140,6 +140,7 @@ class Realm(Table):
         example='"groups"',
         applied_to="`groups-claim`",
     )
+    unset: tuple[str, ...] = declare_unset("default")
 
     # These keys come from OPTIONS.
     groups_overwrite: bool | None
@@ -192,6 +193,7 @@ class Group(Table):
     comment: str | None = declare_optional_key(
         kinds_cluster.TEXT, "A comment.", example='"Who runs the cluster"', applied_to="`group:`"
     )
+    unset: tuple[str, ...] = declare_unset("comment")
 
 
 class User(Table):
@@ -244,6 +246,7 @@ class User(Table):
     comment: str | None = declare_optional_key(
         kinds_cluster.TEXT, "A comment.", example='"On call"', applied_to="`user:`"
     )
+    unset: tuple[str, ...] = declare_unset("expire")
 
 
 class Token(Table):
@@ -281,6 +284,7 @@ class Token(Table):
         example='"Prometheus on mon1"',
         applied_to="`token:`",
     )
+    unset: tuple[str, ...] = declare_unset("expire")
 
     def identify(self) -> str:
         """Return the token's full ID."""
@@ -359,3 +363,4 @@ class Pool(Table):
         default=(),
         unmanaged=False,
     )
+    unset: tuple[str, ...] = declare_unset("comment")

@@ -15,6 +15,7 @@ from pvegen.describe.model.kinds_cluster import parse_epoch_seconds
 from pvegen.pve import access as pve_access
 from pvegen.pve.options import format_options
 from pvegen.pve.text import escape_non_ascii, format_option_value
+from pvegen.pve.unset import format_unset_sync_words, format_unset_words
 from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
 from pvegen.script import Step
 from pvegen.tables.access.model import Acl, Realm, Role, User
@@ -57,17 +58,17 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
         "client_keys": [f"realm/{realm.name}" for realm in description.realm if realm.type == "openid"],
         "syncs": [_plan_realm_sync(realm) for realm in description.realm if realm.sync_time],
         "roles": [_plan_role(role) for role in description.role],
-        "groups": [{"name": group.name, "has": _list_pve_options(group)} for group in description.group],
+        "groups": [{"name": group.name, "has": _list_pve_options("group", group)} for group in description.group],
         "undescribed_groups": _list_undescribed_groups(view),
         "realm_subjects": [{"name": name, "sync": command} for name, command in realm_subjects.items()],
         "users": [_plan_user(view, user, realm_subjects) for user in description.user],
         "pam_accounts": _list_undescribed_pam_accounts(view),
         "tokens": [
-            {"user": escape_non_ascii(token.user), "name": token.name, "has": _list_pve_options(token, "user")}
+            {"user": escape_non_ascii(token.user), "name": token.name, "has": _list_pve_options("token", token, "user")}
             for token in description.token
         ],
         "pools": [
-            {"name": pool.name, "has": _list_pve_options(pool, "storages"), "storages": sorted(pool.storages)}
+            {"name": pool.name, "has": _list_pve_options("pool", pool, "storages"), "storages": sorted(pool.storages)}
             # A nested pool is created after its parent.
             for pool in sorted(description.pool, key=lambda pool: pool.name.count("/"))
         ],
@@ -132,7 +133,7 @@ def get_password_requirement(view: View, user: User) -> Literal["needed", "optio
     return "optional" if any(token.user == user.name for token in view.description.token) else "needed"
 
 
-def _list_pve_options(table: Any, *excluded: str) -> list[str]:
+def _list_pve_options(table_name: str, table: Any, *excluded: str) -> list[str]:
     """Return the settings of a description table as Proxmox VE options (KEY=VALUE).
 
     The object's name, unspecified settings and excluded settings are left out.
@@ -140,11 +141,11 @@ def _list_pve_options(table: Any, *excluded: str) -> list[str]:
     options = []
     for name in table.KEYS:
         value = getattr(table, name)
-        if value is None or name == "name" or name in excluded:
+        if value is None or name in ("name", "unset", *excluded):
             continue
         text = parse_epoch_seconds(value) if name == "expire" else format_option_value(table, name)
         options.append(f"{name}={text}")
-    return options
+    return options + format_unset_words(table_name, table)
 
 
 def _list_user_options(view: View, user: User) -> list[str]:
@@ -152,7 +153,7 @@ def _list_user_options(view: View, user: User) -> list[str]:
 
     If [exclusive] lists "group", the options only add memberships. The step `exclusive` then removes the others.
     """
-    options = _list_pve_options(user, "needs_password")
+    options = _list_pve_options("user", user, "needs_password")
     if "group" not in view.description.exclusive.tables:
         return options
 
@@ -184,7 +185,7 @@ def _plan_realm(realm: Realm, target: Target) -> dict[str, Any]:
         "create": change if is_built_in else create,
         "change": change,
         "fixed": fixed_options,
-        "has": changeable_options + format_options("realm", realm),
+        "has": changeable_options + format_options("realm", realm) + format_unset_words("realm", realm),
         "files": _list_login_files(realm),
     }
 
@@ -199,7 +200,7 @@ def _list_login_files(realm: Realm) -> list[str]:
 
 def _convert_realm_keys(realm: Realm, target: Target) -> dict[str, str]:
     """Return a realm's Proxmox VE options, without those of its sync job and those that pve/options.toml declares."""
-    excluded = ("name", "type", *pve_access.SYNC, *realm.OPTIONS)
+    excluded = ("name", "type", "unset", *pve_access.SYNC, *realm.OPTIONS)
     options = {}
     for key in realm.KEYS:
         if key not in excluded and getattr(realm, key) is not None:
@@ -216,7 +217,7 @@ def _plan_realm_sync(realm: Realm) -> dict[str, Any]:
     words = [f"schedule={realm.sync_time}", f"scope={realm.sync_scope}" if realm.sync_scope else "scope?=both"]
     if realm.sync_removes is not None:
         words.append(f"remove-vanished={';'.join(sorted(realm.sync_removes)) or 'none'}")
-    return {"name": realm.name, "words": words + format_options("sync", realm)}
+    return {"name": realm.name, "words": words + format_options("sync", realm) + format_unset_sync_words(realm)}
 
 
 def _plan_acl_entries(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:

@@ -68,14 +68,16 @@ def _list_new_roles(entry: Entry, before: Values, after: Values) -> Iterator[str
 
 def _list_loosened_keys(table: str, before: Values, after: Values) -> list[str]:
     """Return the changed keys of a user, token or realm that may allow more than before."""
-    changed = [key for key in before | after if before.get(key) != after.get(key)]
+    unset = _list_added("unset", before, after)
+    changed = [key for key in before | after if key != "unset" and before.get(key) != after.get(key)]
+    changed += [key for key in unset if key not in changed]
     if table == "realm":
         return [key for key in changed if key not in ("comment", "default", "sync_time")]
 
     # Any other change of the expiry may extend it: an expiry that was not described may have been earlier.
     expires_earlier = "expire" in before and _parse_expiry(after) < _parse_expiry(before)
     is_loosened = {
-        "enable": after.get("enable"),
+        "enable": after.get("enable") or "enable" in unset,
         "privsep": after.get("privsep") is False,
         "expire": not expires_earlier,
     }

@@ -10,6 +10,7 @@ from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import REQUIRED, Key, Table, declare_table_array, declare_toml_key
 from pvegen.describe.model.declarations import declare_table as inner
 from pvegen.describe.model.named_kinds import resolve_kind
+from pvegen.describe.model.options import declare_unset
 from pvegen.pve.collections import Collection, load_cluster_object_kinds
 
 
@@ -38,6 +39,10 @@ def _declare_cluster_object_keys(collection: Collection) -> dict[str, Key]:
             types = list(collection.types)
             example = f'"{types[0]}"'
             keys["type"] = Key(kinds.make_enum_value_type(*types), REQUIRED, "The type.", destination, example)
+
+    optional = [name for name in collection.keys if keys[name].is_unmanaged_if_omitted]
+    example = next((name for name in ("comment", "mtu", "loopback") if name in optional), optional[-1])
+    keys["unset"] = declare_unset(example, f"`/etc/pve/{collection.file}`: ")
     return keys
 
 

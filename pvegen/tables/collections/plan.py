@@ -23,6 +23,7 @@ from pvegen.pve.collections import (
     load_cluster_object_kinds,
 )
 from pvegen.pve.text import encode_pve_text, escape_non_ascii
+from pvegen.pve.unset import format_unset_words
 from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
 from pvegen.script import Step
 from pvegen.tables.collections.plan_ha import list_placements, list_required_services
@@ -187,7 +188,7 @@ def _list_option_words(collection: Collection, table: Any, target: Target) -> li
     for key in option_keys:
         if key not in collection.fixed:
             words += _format_option_arguments(collection, key, getattr(table, key))
-    return words
+    return words + format_unset_words(collection.name, table)
 
 
 def _must_update_all_keys(collection: Collection, target: Target) -> bool:
@@ -199,7 +200,7 @@ def _must_update_all_keys(collection: Collection, target: Target) -> bool:
 
 def _list_specified_option_names(collection: Collection, table: Any) -> list[str]:
     """Return the names of the settings that the description specifies for an object, except its name and type."""
-    return [key for key in table.list_explicit_keys() if key not in (collection.id, "type")]
+    return [key for key in table.list_explicit_keys() if key in collection.keys and key != collection.id]
 
 
 def _format_option_arguments(collection: Collection, key: str, value: Any) -> Iterator[str]:

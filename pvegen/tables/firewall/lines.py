@@ -4,6 +4,7 @@ A rule that starts with "|" is disabled. snippets/firewall/model.awk reads the l
 
 - "@file node/NAME": the following lines belong to that node's host.fw.
 - "@complete": the section lists all of its entries.
+- "@unset OPTION": the file must not have this option.
 - "@exclusive": a plan removes all undescribed objects, and not only those that an applied description had.
 - "@except PATTERN": the matching objects stay.
 
@@ -16,6 +17,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.pve.text import escape_non_ascii
+from pvegen.pve.unset import list_unset_keys
 from pvegen.tables.firewall.kinds import format_network, is_reference
 from pvegen.tables.firewall.model import FirewallRule
 
@@ -90,8 +92,9 @@ def _list_rules(rules: tuple[FirewallRule, ...], scope: str, first_rules: Sequen
 
 
 def _list_options(table: Table, *skipped: str) -> list[str]:
-    keys = [key for key in table.list_explicit_keys() if key not in skipped and not table.KEYS[key].many]
-    return [f"{key}: {format_firewall_option(getattr(table, key))}" for key in keys]
+    keys = [key for key in table.list_explicit_keys() if key not in ("unset", *skipped) and not table.KEYS[key].many]
+    lines = [f"{key}: {format_firewall_option(getattr(table, key))}" for key in keys]
+    return lines + [f"@unset {key}" for key in sorted(list_unset_keys(table))]
 
 
 def format_firewall_option(value: object) -> str:

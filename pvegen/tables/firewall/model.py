@@ -11,6 +11,7 @@ from pvegen.describe.model.declarations import (
     declare_toml_key,
 )
 from pvegen.describe.model.kinds import Kind, ListOf, make_enum_value_type, make_integer_value_type
+from pvegen.describe.model.options import declare_unset
 from pvegen.pve.firewall import HELPERS, SINCE
 from pvegen.support.ip_types import IPNetwork
 from pvegen.tables.firewall import kinds as kinds_firewall
@@ -193,6 +194,7 @@ class Firewall(Table):
     ebtables: bool | None = declare_optional_key(
         kinds.BOOLEAN, "Whether guests are also filtered on layer 2.", example="true", applied_to=_FILE + "`ebtables`"
     )
+    unset: tuple[str, ...] = declare_unset("policy_out", _FILE)
     alias: tuple[FirewallAlias, ...] = declare_table_array(FirewallAlias, "Names for networks and addresses.")
     ipset: tuple[FirewallIpset, ...] = declare_table_array(FirewallIpset, "IP sets.")
     group: tuple[FirewallGroup, ...] = declare_table_array(FirewallGroup, "Security groups.")
@@ -261,6 +263,7 @@ class NodeFirewall(Table):
     nf_conntrack_tcp_timeout_syn_recv: int | None = declare_optional_key(
         make_integer_value_type(30, 60, unit="seconds"), "How long a half-open connection is tracked.", example="60"
     )
+    unset: tuple[str, ...] = declare_unset("nftables")
     rule: tuple[FirewallRule, ...] = declare_table_array(
         FirewallRule, "The rules of this node, in order. They precede the cluster's."
     )

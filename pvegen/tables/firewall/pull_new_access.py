@@ -17,7 +17,7 @@ RULES = ("firewall.rule", "firewall.group.rule", "node.firewall.rule")
 
 _format = partial(format_message, "pull")
 _BLOCKING = ("DROP", "REJECT")
-_NEUTRAL_KEYS = re.compile("name|comment|log_.*|.*_log_level|nf_conntrack_(max|tcp_.*)")
+_NEUTRAL_KEYS = re.compile("name|comment|unset|log_.*|.*_log_level|nf_conntrack_(max|tcp_.*)")
 # The values with which an option lets in the least. Any change of another option is named.
 _STRICT_VALUES: dict[str, tuple[Any, ...]] = {
     **dict.fromkeys(("policy_in", "policy_out", "policy_forward"), _BLOCKING),
@@ -34,6 +34,9 @@ def list_new_access(old: Mapping[str, Entry], new: Mapping[str, Entry]) -> Itera
         if entry.table in RULES:
             yield from _list_rule_change(entry, before, after)
             continue
+        for key in after.get("unset", ()):
+            if key not in (*before, *before.get("unset", ())) and not _NEUTRAL_KEYS.fullmatch(key):
+                yield from _list_option_changes(entry, key, None, None)
         for key in before | after:
             if before.get(key) != after.get(key) and not _NEUTRAL_KEYS.fullmatch(key):
                 yield from _list_option_changes(entry, key, before.get(key), after.get(key))

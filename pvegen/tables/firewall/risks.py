@@ -28,6 +28,6 @@ def refine_risk(edit: Edit) -> dict[Risk, Risk]:
         return {Risk.FIREWALL: Risk.FIREWALL_OFF}
     if edit.new.description.firewall.enable is False:
         return {}
-    is_enabled = edit.path[-2:] == ("firewall", "enable") and (edit.now or edit.was is False)
+    is_enabled = edit.path[-2:] == ("firewall", "enable") and (edit.now or edit.was is False or edit.is_unset)
     is_first_use = edit.path == ("firewall", "management") and not edit.was
     return {Risk.FIREWALL: Risk.FIREWALL_ON} if is_enabled or is_first_use else {}

@@ -34,7 +34,7 @@ def check_options_and_backup_jobs(context: CheckContext) -> None:
 
 def _check_datacenter_options(context: CheckContext) -> None:
     options = context.description.datacenter
-    for name in options.list_explicit_keys():
+    for name in options.list_option_keys():
         value = getattr(options, name)
         since = pve_datacenter.get_datacenter_setting_min_version(name, value)
         if not context.target_lacks_feature(since):

@@ -5,7 +5,7 @@ from typing import Any
 from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
-from pvegen.describe.model.options import declare_options
+from pvegen.describe.model.options import declare_options, declare_unset
 from pvegen.pve import datacenter as pve_datacenter
 from pvegen.support.ip_types import IPNetwork
 from pvegen.tables.jobs.kinds import NOTES, NOTES_TEMPLATE
@@ -127,6 +127,11 @@ class Datacenter(Table):
         example='"Questions: ops@example.org"',
         applied_to="lines that begin with `#`",
     )
+    unset: tuple[str, ...] = declare_unset("http_proxy")
+
+    def list_option_keys(self) -> list[str]:
+        """Return the keys that give an option a value."""
+        return [key for key in self.list_explicit_keys() if key != "unset"]
 
     def list_transfer_networks(self) -> list[Any]:
         """Return the described networks in which the nodes migrate and replicate guests."""
@@ -227,3 +232,4 @@ class Backup(Table):
     keep_weekly: int | None = kinds_cluster.declare_backup_retention_setting("weekly")
     keep_monthly: int | None = kinds_cluster.declare_backup_retention_setting("monthly")
     keep_yearly: int | None = kinds_cluster.declare_backup_retention_setting("yearly")
+    unset: tuple[str, ...] = declare_unset("script")

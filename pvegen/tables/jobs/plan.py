@@ -20,6 +20,7 @@ from pvegen.pve import datacenter as pve_datacenter
 from pvegen.pve.options import format_options
 from pvegen.pve.storage import format_backup_retention
 from pvegen.pve.text import format_option_value
+from pvegen.pve.unset import format_unset_words
 from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version, target_lacks_feature
 from pvegen.script import Step
 from pvegen.tables.jobs.model import Backup, Datacenter
@@ -38,7 +39,7 @@ def plan_job_steps(view: View, target: Target, node: NodeView) -> Iterator[Step]
 def plan_datacenter_step(view: View, target: Target) -> dict[str, Any]:
     """Return the template values for the script step that sets the options in datacenter.cfg."""
     options = view.description.datacenter
-    keys = options.list_explicit_keys()
+    keys = options.list_option_keys()
     min_versions = [pve_datacenter.get_datacenter_setting_min_version(key, getattr(options, key)) for key in keys]
     # An option that no release of the target supports has only caused a warning, and sets no minimum version.
     min_versions = [version for version in min_versions if not target_lacks_feature(target, version)]
@@ -49,7 +50,11 @@ def plan_datacenter_step(view: View, target: Target) -> dict[str, Any]:
     return {
         "maker": view.nodes[0].name,
         "since": get_min_version_to_check_on_node(target, since),
-        "words": _format_datacenter_options(options, other_keys) + format_options("datacenter", options),
+        "words": [
+            *_format_datacenter_options(options, other_keys),
+            *format_options("datacenter", options),
+            *format_unset_words("datacenter", options),
+        ],
     }
 
 
@@ -113,7 +118,9 @@ def _format_guest_selection(job: Backup) -> str:
 
 def _format_job_options(job: Backup, target: Target) -> list[str]:
     """Return the backup job options that are the same for jobs in jobs.cfg and in vzdump.cron."""
-    options = [f"compress?={pve_datacenter.choose_default_compression(target)}"] if job.compress is None else []
+    options = []
+    if job.compress is None and "compress" not in job.unset:
+        options.append(f"compress?={pve_datacenter.choose_default_compression(target)}")
     if job.exclude is not None:
         options.append(f"exclude={','.join(sorted(map(str, job.exclude)))}")
     for name in ("mode", "compress", "node", "mailto", "comment", "notes_template", "enabled"):
@@ -148,6 +155,7 @@ def _plan_jobs_cfg_backup_job(job: Backup, target: Target) -> dict[str, Any]:
         f"storage={job.storage}",
         _format_guest_selection(job) or "all?=1",
         *_format_job_options(job, target),
+        *format_unset_words("backup", job, target),
     ]
     values = {
         "id": job.id,

@@ -89,14 +89,20 @@ def prunes_sooner(old: Description, new: Description, job_id: str, key: str | No
     return False
 
 
+def has_described_retention(description: Description, job: Backup) -> bool:
+    """Return whether a job or its storage has a retention key. Otherwise the job uses an undescribed retention."""
+    tables = [job, *(storage for storage in description.storage if storage.id == job.storage)]
+    return any(getattr(table, name) is not None for table in tables for name in KEEP)
+
+
 def _convert_job(table: Backup, earlier: Job | None) -> Job:
-    """A deleted retention key, `protected` or `remove` keeps its `earlier` value on the cluster."""
-    counts = [getattr(table, name) for name in KEEP]
-    is_protected, removes = getattr(table, "protected", None), getattr(table, "remove", None)
+    """A deleted retention key, `protected` or `remove` keeps its `earlier` value on the cluster, unless it is unset."""
+    keys = (*KEEP, "protected", "remove")
+    values = {key: getattr(table, key) for key in keys}
     if earlier:
-        counts = [old if new is None else new for old, new in zip(earlier.counts, counts, strict=True)]
-        is_protected = earlier.is_protected if is_protected is None else is_protected
-        removes = earlier.removes if removes is None else removes
+        kept = zip(keys, (*earlier.counts, earlier.is_protected, earlier.removes), strict=True)
+        values |= {key: value for key, value in kept if values[key] is None and key not in table.unset}
+    *counts, is_protected, removes = values.values()
     return Job(
         schedule=table.schedule or f"{','.join(table.days or ())} {table.time}",
         storage=table.storage,

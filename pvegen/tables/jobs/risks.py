@@ -8,7 +8,7 @@ An edit's path is ("backup", NUMBER[, KEY]) or ("datacenter", KEY). `KEEP` has t
 from pvegen.pve.storage import KEEP, keeps_fewer_backups
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import Edit
-from pvegen.tables.jobs.pruning import prunes_sooner
+from pvegen.tables.jobs.pruning import has_described_retention, prunes_sooner
 
 
 def refine_risk(edit: Edit) -> dict[Risk, Risk]:
@@ -34,10 +34,16 @@ def _assess_job(edit: Edit) -> Risk | None:
     if (key == "script" or old is None) and getattr(new, "script", None):
         return Risk.BACKUP_HOOK
     # The retention that this turns on may be an undescribed one.
-    if key == "remove" and edit.now:
+    if key == "remove" and (edit.now or (edit.is_unset and not edit.was)):
         return Risk.PRUNES_BACKUPS
-    if key in KEEP and not keeps_fewer_backups(old, new, key):
+    if key in KEEP and edit.is_unset:
+        # The descriptions may lack the old count, or the retention that the job inherits.
+        if edit.was is None or not has_described_retention(edit.new.description, new):
+            return Risk.PRUNES_BACKUPS
+    elif key in KEEP and not keeps_fewer_backups(old, new, key):
         return None
+    elif edit.is_unset and edit.was is None and key in ("protected", "enabled", "exclude", "node"):
+        return Risk.PRUNES_BACKUPS
     if prunes_sooner(edit.old.description, edit.new.description, job_id, key if old else None):
         return Risk.PRUNES_BACKUPS
     return None

@@ -16,7 +16,7 @@ from pvegen.tables.storage.derivation import find_mount_point, list_dataset_moun
 from pvegen.tables.storage.model import Storage
 
 # The keys that all storage types accept.
-_COMMON = {"id", "type", "content", "nodes", "disable", *pve_storage.KEEP}
+_COMMON = {"id", "type", "content", "nodes", "disable", "unset", *pve_storage.KEEP}
 _ISCSI_PORT = 3260
 _BACKUP_SERVER_PORT = 8007
 

@@ -38,12 +38,12 @@ def derive_initial_options(view: View, storage: Storage) -> list[str]:
     Without is_mountpoint, Proxmox VE would create the directory on the nodes that do not have the dataset yet. Without
     data-pool, it would store full copies in the metadata pool of an erasure-coded pool.
     """
-    if storage.type == "dir" and storage.is_mountpoint is None:
+    if storage.type == "dir" and storage.is_mountpoint is None and "is_mountpoint" not in storage.unset:
         nodes = [node for node in view.nodes if storage.is_enabled_on(node.name)]
         dataset = find_mount_point(storage, (path for node in nodes for path in list_dataset_mount_points(view, node)))
         return ["--is_mountpoint", dataset] if dataset else []
 
-    if storage.type == "rbd" and not storage.monhost and storage.data_pool is None:
+    if storage.type == "rbd" and not storage.monhost and storage.data_pool is None and "data_pool" not in storage.unset:
         for pool in view.description.ceph.pool:
             data_pool, metadata_pool = name_erasure_pools(pool.name)
             if pool.is_erasure_coded and storage.pool == metadata_pool:

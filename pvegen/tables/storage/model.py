@@ -7,7 +7,7 @@ if it needs code of its own.
 from pvegen.describe.model import downloads, kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
-from pvegen.describe.model.options import declare_options
+from pvegen.describe.model.options import declare_options, declare_unset
 from pvegen.pve import storage as pve_storage
 
 
@@ -244,6 +244,7 @@ class Storage(Table):
     keep_weekly: int | None = kinds_cluster.declare_backup_retention_setting("weekly")
     keep_monthly: int | None = kinds_cluster.declare_backup_retention_setting("monthly")
     keep_yearly: int | None = kinds_cluster.declare_backup_retention_setting("yearly")
+    unset: tuple[str, ...] = declare_unset("nodes")
     download: tuple[Download, ...] = declare_table_array(
         Download, "`dir`, `btrfs`, `nfs`, `cifs`, `cephfs`: the files to download to the storage."
     )

@@ -7,6 +7,7 @@ from pvegen.describe.derivation.views import NodeView, View
 from pvegen.pve import storage as pve_storage
 from pvegen.pve.options import format_options, load_options
 from pvegen.pve.text import format_option_value
+from pvegen.pve.unset import format_unset_words
 from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version, target_lacks_feature
 from pvegen.script import Step
 from pvegen.tables.ceph.plan import find_ceph_maker, find_file_system, is_on_own_ceph
@@ -105,12 +106,15 @@ def _build_storage_arguments(storage: Storage, target: Target) -> dict[str, Any]
             *changeable,
             *pve_storage.format_backup_retention(storage, target),
             *format_options("storage", storage),
+            *format_unset_words("storage", storage, target),
         ],
     }
 
 
 # Keys of a storage table that do not map directly to a Proxmox VE option, and those of options.toml.
-_NON_OPTION_KEYS = {"id", "type", "keyring", "encrypt", "download", *pve_storage.KEEP, *load_options()["storage"]}
+_NON_OPTION_KEYS = {
+    "id", "type", "keyring", "encrypt", "download", "unset", *pve_storage.KEEP, *load_options()["storage"],
+}  # fmt: skip
 
 
 def _list_storage_requirements(storage: Storage, target: Target) -> list[dict[str, Any]]:

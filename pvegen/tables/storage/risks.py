@@ -16,6 +16,7 @@ from pvegen.tables.edit import ChangedStep, Edit
 # The keys whose change leaves all volumes reachable. The last two are not options of Proxmox VE.
 SAFE_KEYS = (*pve_storage.list_keys_that_keep_volumes(), "keyring", "encrypt")
 _GUEST_CONTENT = {"images", "rootdir", "iso", "snippets"}
+_OTHER = ("another value",)
 
 
 def assess(edit: Edit) -> list[ChangedStep] | None:
@@ -25,7 +26,7 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
         return edit.set_risk(Risk.LEFT_UNCHANGED, lambda step: step.step == "downloads")
     if edit.kind != "changed" or is_immutable_setting(edit.old.description, edit.path):
         return None
-    if not _may_cut_off_volumes(edit.old.description, edit.path, edit.was, edit.now):
+    if not _may_cut_off_volumes(edit.old.description, edit.path, edit.was, _get_new_value(edit)):
         return None
     return edit.set_risk(Risk.VOLUMES, lambda step: step.risk == Risk.CLUSTER_WIDE)
 
@@ -36,11 +37,23 @@ def refine_risk(edit: Edit) -> dict[Risk, Risk]:
         return {}
     old = edit.old.description.storage[edit.entry_index]
     new = next(storage for storage in edit.new.description.storage if storage.id == old.id)
-    return (
-        {Risk.CLUSTER_WIDE: Risk.PRUNES_BACKUPS}
-        if pve_storage.keeps_fewer_backups(old, new, str(edit.path[-1]))
-        else {}
-    )
+    if edit.is_unset:
+        # Without any count, the storage inherits the retention of the nodes' vzdump.conf.
+        is_shorter = edit.was != 0 or all(getattr(new, name) is None for name in pve_storage.KEEP)
+    else:
+        is_shorter = pve_storage.keeps_fewer_backups(old, new, str(edit.path[-1]))
+    return {Risk.CLUSTER_WIDE: Risk.PRUNES_BACKUPS} if is_shorter else {}
+
+
+def _get_new_value(edit: Edit) -> Any:
+    """Returns the value that takes effect. For an unset key, that is its default, or `_OTHER` if it has no value."""
+    if not edit.is_unset:
+        return edit.now
+    key = edit.path[-1]
+    if key == "content":
+        storage = edit.old.description.storage[edit.entry_index]
+        return pve_storage.get_content_types(type(storage)(id=storage.id, type=storage.type))
+    return None if key in ("nodes", "disable", "is_mountpoint") else _OTHER
 
 
 def _may_cut_off_volumes(description: Description, path: Path, old: Any, new: Any) -> bool:

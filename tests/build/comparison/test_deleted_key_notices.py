@@ -15,6 +15,7 @@ from pvegen.pve.deleted_keys import is_unset_if_deleted, load_deleted_keys
 
 JOB = '[[backup]]\nid = "nightly"\ntime = "02:00"\nstorage = "local"\nkeep_last = 3\n'
 DATA = '[[storage]]\nid = "data"\ntype = "dir"\npath = "/srv/data"\n'
+SMTP = '[[notifications.smtp]]\nname = "relay"\nserver = "mail"\nfrom_address = "a@example.org"\nmailto = ["b@example.org"]\n'
 CLASSES = {header.strip("[]"): table for header, table, _ in list_tables()}
 
 
@@ -35,16 +36,17 @@ def load_view(tables: str) -> View:
     ("table", "line", "fate", "risk", "text"),
     [
         (BEN, 'email = "ben@example.org"', "unset", "shared", "defaults:\n  user/ben@pve, email"),
-        (BEN, "enable = false", "keeps-value", "left", "enable: enable = true would undo it"),
+        (BEN, "enable = false", "keeps-value", "left", 'enable: unset = ["enable"] would undo it'),
         ("", '[datacenter]\nkeyboard = "de"', "unset", "shared", "datacenter.keyboard"),
-        ("", '[datacenter]\nmac_prefix = "02:AB"', "keeps-value", "left", "no value undoes it"),
-        (JOB, "keep_monthly = 6", "keeps-value", "left", "keep_monthly = 0 would undo it"),
+        ("", '[datacenter]\nmac_prefix = "02:AB"', "keeps-value", "left", 'unset = ["mac_prefix"]'),
+        (JOB, "keep_monthly = 6", "keeps-value", "left", 'unset = ["keep_monthly"]'),
         (JOB, "enabled = false", "reset", "prunes_backups", "removal:\n  job/nightly, enabled"),
         (JOB, 'days = ["sat"]', "unset", "prunes_backups", "job/nightly, days"),
         (JOB, "guests = [100]", "widened", "widens", "removal:\n  job/nightly, guests"),
         (JOB, 'pool = "web"', "widened", "widens", "removal:\n  job/nightly, pool"),
-        (DATA, 'nodes = ["pve1"]', "keeps-value", "left", "nodes = [] would undo it"),
-        (DATA, 'content = ["iso"]', "keeps-value", "left", 'content = ["images", "rootdir"] would undo it'),
+        (DATA, 'nodes = ["pve1"]', "keeps-value", "left", 'unset = ["nodes"]'),
+        (DATA, 'content = ["iso"]', "keeps-value", "left", 'unset = ["content"]'),
+        (SMTP, 'mode = "insecure"', "keeps-value", "left", 'mode = "tls" would undo it'),
     ],
 )
 def test_a_deleted_key_is_named_with_its_effect(table: str, line: str, fate: str, risk: str, text: str) -> None:
@@ -53,6 +55,49 @@ def test_a_deleted_key_is_named_with_its_effect(table: str, line: str, fate: str
     assert [one.fate for one in deleted] == [fate]
     assert text in format_dropped_objects_as_text(deleted)
     assert compare_views(old, new).changes[0].effects[0].risk == risk
+
+
+def test_the_offered_line_has_all_keys_of_its_table() -> None:
+    job = JOB + 'unset = ["tmpdir"]\n'
+    deleted = list(list_deleted_keys(load_view(job + "lockwait = 5\nstopwait = 5\n"), load_view(job)))
+    assert format_dropped_objects_as_text(deleted).count('unset = ["tmpdir", "lockwait", "stopwait"]') == 2
+
+
+BARE_JOB = JOB.replace("keep_last = 3\n", "")
+LOCAL = '[[storage]]\nid = "local"\ntype = "dir"\nkeep_last = {}\n'
+SYNCED = (
+    '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "example.org"\nserver1 = "dc"\nmode = "ldap"\n'
+    'sync_time = "04:00"\nsync_defaults_remove_vanished = ["entry"]\n'
+)
+
+
+@pytest.mark.parametrize(
+    ("table", "line", "risk"),
+    [
+        (JOB, 'script = "/bin/hook"', "shared"),
+        (JOB, "keep_monthly = 6", "prunes_backups"),
+        (JOB, "remove = false", "prunes_backups"),
+        (BARE_JOB, "keep_last = 3", "prunes_backups"),
+        (LOCAL.format(1) + BARE_JOB, "keep_last = 3", "prunes_backups"),
+        (LOCAL.format(9) + BARE_JOB, "keep_last = 3", "shared"),
+        (DATA, "keep_last = 3", "prunes_backups"),
+        (DATA, 'content_dirs = ["images=disks"]', "volumes"),
+        (DATA, 'nodes = ["pve1"]', "shared"),
+        (BEN, 'expire = "2027-01-31"', "access"),
+        (SYNCED, "sync_removes = []", "sync_removes"),
+        ('[firewall]\nmanagement = ["10.0.0.0/24"]\n', 'policy_out = "DROP"', "firewall"),
+    ],
+)
+def test_an_unset_key_has_the_risk_of_the_value_that_takes_effect(table: str, line: str, risk: str) -> None:
+    old, new = load_view(f"{table}{line}\n"), load_view(f'{table}unset = ["{line.split()[0]}"]\n')
+    assert [one.fate for one in list_deleted_keys(old, new)] == ["unset"]
+    assert [change.risk for change in compare_views(old, new).changes] == [risk, risk]
+    assert [change.risk for change in compare_views(new, load_view(table)).changes] == ["left"]
+
+
+def test_unsetting_a_count_that_was_deleted_earlier_may_prune() -> None:
+    [change] = compare_views(load_view(JOB), load_view(JOB + 'unset = ["keep_monthly"]\n')).changes
+    assert change.risk == "prunes_backups"
 
 
 def test_a_pool_in_place_of_guests_does_not_widen_the_job() -> None:
@@ -82,7 +127,7 @@ def test_each_advised_value_has_the_type_of_its_key() -> None:
         name, _, key = dotted.rpartition(".")
         declared = CLASSES[name].KEYS[key]
         assert declared.is_unmanaged_if_omitted and not is_unset_if_deleted(name, key), dotted
-        assert key == "expire" or type(value) is type(declared.parse_example()), dotted
+        assert type(value) is type(declared.parse_example()), dotted
 
 
 def test_each_key_that_can_stay_unchanged_has_exactly_one_class() -> None:

@@ -230,6 +230,8 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
     # These are all handled alike, so one key of each table stands for the others.
     declared = {(table.__name__, name) for table in (Storage, Realm, Backup, Datacenter) for name in table.OPTIONS}
     assert {table for table, _ in seen & declared} == {table for table, _ in declared}
+    assert ("Datacenter", "unset") in seen
+    declared |= {key for key in list_model_keys() if key[1] == "unset"}
     without_effect = {("Description", "include")}
     assert list_model_keys() - seen - gone - one_value - declared == without_effect
 

@@ -1,4 +1,4 @@
-"""Deleted keys and the days and guests of backup jobs, on a real Proxmox VE node."""
+"""Deleted and unset keys, and the days and guests of backup jobs, on a real Proxmox VE node."""
 
 from __future__ import annotations
 
@@ -11,7 +11,9 @@ from helpers import deleted_keys_support
 from lab.cluster import Lab
 from lab.descriptions import description
 from lab.guest_support import guest
+from lab.objects import unset_support
 from lab.sdn_support import enable_sdn_reload
+from pvegen.pve.collections import load_cluster_object_kinds
 
 pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.target("pve-9")]
 
@@ -27,9 +29,9 @@ pvesh create /cluster/notifications/endpoints/gotify --name phone --server https
 """
 
 
-def read_configuration(nodes: Lab) -> Counter[str]:
+def read_configuration(nodes: Lab, files: str = FILES) -> Counter[str]:
     """Return the lines of all files. Proxmox VE writes sections and the items of sets in any order."""
-    lines = nodes["pve1"].run(f"cd /etc/pve && grep . {FILES}").check().stdout.splitlines()
+    lines = nodes["pve1"].run(f"cd /etc/pve && grep . {files}").check().stdout.splitlines()
     return Counter(" ".join(sorted(re.split("[ ,]", line))) for line in lines)
 
 
@@ -70,3 +72,26 @@ def test_deleted_keys_are_unset_and_changed_jobs_are_repaired() -> None:
         node.run("pveum usermod anna@pam --comment ''").check()
         assert after == before
         assert read_configuration(nodes) == before
+
+
+def test_the_options_of_each_kind_of_object_are_unset() -> None:
+    headers = {kept.partition("\n")[0].strip("[]") for kept in unset_support.TABLES}
+    assert load_cluster_object_kinds().keys() - headers == {"ha.group"}  # version 9 has none
+    with_unset = HEAD + unset_support.format_tables(is_unset=True)
+    with Lab(with_unset) as nodes:
+        node = nodes["pve1"]
+        guest(nodes, "pve1", 100, memory=64, start=False)
+        enable_sdn_reload(node)
+        node.put("/root/answer.pl", unset_support.ANSWER)
+        node.run(unset_support.EXISTING).check()
+        apply_plan(nodes)
+        before = read_configuration(nodes, unset_support.FILES)
+
+        nodes.rebuild(HEAD + unset_support.format_tables(is_unset=False))
+        apply_plan(nodes)
+        added = read_configuration(nodes, unset_support.FILES) - before
+        assert {file for file in unset_support.FILES.split() if not any(f"{file}:" in line for line in added)} == set()
+
+        nodes.rebuild(with_unset)
+        apply_plan(nodes, "--take-back")
+        assert read_configuration(nodes, unset_support.FILES) == before

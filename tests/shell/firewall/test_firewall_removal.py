@@ -219,6 +219,14 @@ def test_a_safe_changed_or_excepted_option_stays(applied: str, present: str, wan
     assert not cluster.check(f"{DEFAULTS};{wanted}", "1").keys() & {"change", "undescribed"}
 
 
+def test_an_unset_option_is_removed_from_its_file_without_a_plan() -> None:
+    cluster = Cluster()
+    cluster.apply(f"{DEFAULTS};[OPTIONS];policy_in: ACCEPT;enable: 1;@file node/pve1;[OPTIONS];enable: 0;ndp: 0")
+    found = cluster.apply(f"{DEFAULTS};[OPTIONS];@unset policy_in;@file node/pve1;[OPTIONS];@unset enable", removing="")
+    assert "risky" in found and "undescribed" not in found
+    assert (cluster.present, cluster.host, cluster.record) == ("[OPTIONS];enable: 1", "[OPTIONS];ndp: 0", [])
+
+
 MEMBERS = "[IPSET admins];10.9.0.1;10.9.0.2"
 
 

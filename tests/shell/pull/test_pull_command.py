@@ -247,6 +247,6 @@ def test_a_reverted_key_that_keeps_its_value_is_named_without_the_previous_build
     assert user.type("apply --yes --node pve1").status == 0
     FILE.write_text(head + EVE)
     output = plan(user, "user/eve@pam")
-    assert output.count("would undo it") == 1 and "enable = true would undo it" in output
+    assert output.count("would undo it") == 1 and 'unset = ["enable"] would undo it' in output
     set_cluster(EVE)
     assert not has_command_message(plan(user, "user/eve@pam"), "dropped", "option_undone_by")

@@ -74,6 +74,7 @@ def list_refusals(pve: Path, storage: str, words: str, setup: str = "") -> list[
         ("ceph", "monhost=10.9.0.21", "100 200"),
         ("ceph", "username=other", "100 200"),
         ("ceph", "disable=1", "100 200"),
+        ("ceph", "unset:monhost", "100 200"),
         ("ceph", "nodes=pve1,pve3", "200"),
         ("ceph", "content=images", "200"),
         ("ceph", "content=rootdir", "100"),
@@ -97,6 +98,7 @@ def test_change_that_may_cut_off_volumes_is_refused(pve: Path, storage: str, wor
 @pytest.mark.parametrize(
     ("storage", "words"),
     [
+        ("plain", "unset:nodes"),
         ("ceph", "pool=guests nodes=pve2,pve1 monhost=10.0.0.21,10.0.0.23 username=known prune-backups+=keep-last=3"),
         ("plain", "pool=rbd disable=0 nodes="),
         ("idle", "pool=other disable=1"),

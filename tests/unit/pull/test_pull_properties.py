@@ -23,9 +23,9 @@ from pvegen.pull.report import list_findings
 pytestmark = pytest.mark.not_quick
 
 SAMPLES = [ROOT / "tests/fixtures/pull.toml", HOMELAB, *EXAMPLES]
-# These keys are secret, are no drift, or decide who owns a user.
+# These keys are secret, are no option or no drift, or decide who owns a user.
 FIXED_KEYS = re.compile(
-    "url|body|header|state|target|ca|encrypt|keyring|needs_password|autocreate|sync_.*|groups_.*|notification_mode|.*ation_type"
+    "unset|url|body|header|state|target|ca|encrypt|keyring|needs_password|autocreate|sync_.*|groups_.*|notification_mode|.*ation_type"
 )
 
 
