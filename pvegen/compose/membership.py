@@ -10,9 +10,13 @@ such as "--ring{}_addr". A value whose name ends in "_from" is the first package
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers
+from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.pve.storage import INSTALLER_STORAGES
 from pvegen.script import Step
+from pvegen.tables.accounts.model import compute_fingerprint
 from pvegen.targets import Target
+
+_INSTALLER_STORAGE_TYPES = ("lvmthin", "zfspool", "btrfs")
 
 
 def joins_through_api(view: View) -> bool:
@@ -111,10 +115,42 @@ def plan_cluster_join(view: View, target: Target, node: NodeView) -> Step:
         "options": options + _build_pvecm_options(view, target, node, creates=False),
         "rsync_from": target.pvecm["rsync_from"],
         "link_numbers": " ".join(str(link.number) for link in node.links) or "0",
-        "storages": " ".join(storage.id for storage in view.description.storage if storage.id in INSTALLER_STORAGES),
+        "root_keys": _list_root_key_fingerprints(view),
+        "storages": _plan_installer_storages(view, node),
         **_plan_common_membership_values(view, target, node),
     }
     return Step(name="join", snippet="join", values=values)
+
+
+def _list_root_key_fingerprints(view: View) -> str:
+    node_keys = [other.node.ssh_user_key for other in view.nodes if other.node.ssh_user_key]
+    return " ".join(compute_fingerprint(key) for key in (*view.description.ssh.root_keys, *node_keys))
+
+
+def _plan_installer_storages(view: View, node: NodeView) -> dict[str, str]:
+    """Return what the description says about the installer's storages, for snippets/membership/join-storages.sh."""
+    exclusive = view.description.exclusive
+    described = [
+        storage
+        for storage in view.description.storage
+        if storage.id in INSTALLER_STORAGES or storage.type in _INSTALLER_STORAGE_TYPES
+    ]
+    is_on_node = {storage.id: not storage.nodes or node.name in storage.nodes for storage in described}
+
+    def is_wanted(name: str) -> bool:
+        may_stay = "storage" not in exclusive.tables or matches_any_pattern(f"storage/{name}", exclusive.exceptions)
+        return is_on_node.get(name, may_stay)
+
+    locations = [
+        ":".join(getattr(storage, key, None) or "" for key in ("type", "vgname", "thinpool", "pool", "path"))
+        for storage in described
+        if is_on_node[storage.id]
+    ]
+    return {
+        "described": " ".join(is_on_node),
+        "locations": " ".join(locations),
+        "unwanted": " ".join(name for name in INSTALLER_STORAGES if not is_wanted(name)),
+    }
 
 
 def _plan_common_membership_values(view: View, target: Target, node: NodeView) -> dict[str, Any]:

@@ -134,6 +134,7 @@ class NodeRunner:
                     stdin,
                     answers=self._request.action == "apply",
                     no_members=not node.joins and self._logins.are_all_outside_cluster(),
+                    asked=self._request.cluster.has_question,
                     returns=self._format_returns(node),
                 )
 

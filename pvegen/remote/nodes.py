@@ -129,6 +129,7 @@ class Cluster:
     `stated` is the whole cluster description. `join`, `trust` and `limits` are its settings of the same name.
     `find_returns` searches the description's git history for removed access that was put back. That is only a hint:
     an apply follows it if `is_plan_confirmed`, that is, if a person answers the question or has reviewed saved plans.
+    `has_question` is true only in the first case.
     """
 
     name: str
@@ -140,6 +141,7 @@ class Cluster:
     stated: Mapping[str, Any]
     find_returns: ReturnFinder | None = None
     is_plan_confirmed: bool = False
+    has_question: bool = False
 
     @property
     def names(self) -> list[str]:

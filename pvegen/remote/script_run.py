@@ -61,6 +61,7 @@ class ScriptRun:
         *,
         answers: bool = False,
         no_members: bool = False,
+        asked: bool = False,
         returns: str = "",
         apply_follows: bool = False,
     ) -> int:
@@ -71,6 +72,7 @@ class ScriptRun:
         - `stdin`: complete lines for the script's standard input.
         - `answers`: tells the script that the caller answers its requests for a new login, with `send_answer`.
         - `no_members`: tells the script that no described node is in a cluster.
+        - `asked`: tells the script that a person has just seen its plan, and has answered the question.
         - `returns`: the users, keys and permissions that an earlier script has removed, and this one may restore.
         - `apply_follows`: makes plan and check refuse to restore any other removed access, as apply would.
         """
@@ -91,6 +93,7 @@ class ScriptRun:
             input_lines=stdin.count(b"\n"),
             answers="yes" if answers else "",
             no_members="yes" if no_members else "",
+            asked="yes" if asked else "",
             now=int(time.time()),
             returns=returns,
             apply_follows="yes" if apply_follows else "",

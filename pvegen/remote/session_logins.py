@@ -31,6 +31,7 @@ class SessionLogins:
     def __init__(self, request: Request, output: SessionOutput) -> None:
         self.by_node: dict[str, Login] = {}
         self.unreachable: set[str] = set()
+        self._unselected: list[Login] = []
         self._request, self._output = request, output
 
     def find_reachable_nodes(self, *, needs_all: bool) -> list[Node]:
@@ -89,7 +90,8 @@ class SessionLogins:
 
         run_parallel(log_in, unselected, len(unselected), self._request.disconnect_all)
         self.by_node |= {name: login for name, login in logins.items() if login.state == "member"}
-        return [logins[node.name] for node in unselected]
+        self._unselected = [logins[node.name] for node in unselected]
+        return self._unselected
 
     def list_nodes_in_state(self, state: str) -> list[Node]:
         """Return the nodes whose login has found this state, such as "member"."""
@@ -98,7 +100,8 @@ class SessionLogins:
 
     def are_all_outside_cluster(self) -> bool:
         """Return whether the logins have shown for every described node that it is in no cluster."""
-        outside = {name for name, login in self.by_node.items() if login.state in OUTSIDE_CLUSTER}
+        logins = (*self.by_node.values(), *self._unselected)
+        outside = {login.node.name for login in logins if login.state in OUTSIDE_CLUSTER}
         return outside == self._request.nodes_by_name.keys()
 
     def is_about_to_join(self, node: Node) -> bool:

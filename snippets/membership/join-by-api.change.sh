@@ -7,7 +7,7 @@ join_by_api() {
     judge_member || stop "$wrong" "$wrong_do"
     if member_state_matches '^quorum-unread'; then note_warning {{ m("api.options_unread", member=v("$join_member")) }}; fi
     stop_for_unsafe_links
-    warn_of_storage_changes
+    warn_of_foreign_storages
     lock_by_api
     add_node ask_by_api "$@"
     password=''

@@ -16,7 +16,6 @@ want_joined_by_api() {
     elif is_member; then
         same {{ m("cluster.member", cluster=v("$cluster")) }}
     else
-        if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         set -- --fingerprint "${member_print:-FINGERPRINT}" "$@"
         differs {{ fault("cluster.not_member", cluster=v("$cluster")) }} {{ m("cluster.name", cluster=v("$cluster")) }} \
             {{ m("cluster.to_run", command=v("pvecm add $join_address $*")) }} '' join_by_api "$@"

@@ -7,7 +7,8 @@
       own_address      this node's described address, if it has one
       ipv6_addresses   its described IPv6 addresses
       links            its corosync links, as NUMBER=ADDRESS; link_numbers has only the numbers
-      storages         the described storages that the installer creates too, such as local-lvm
+      root_keys        the fingerprints of the described root keys, including those of the other nodes
+      storages         the lists "described", "locations" and "unwanted", which join-storages.sh explains
       many_links_from  the first pve-cluster version that supports this many links; empty if all do
       rsync_from       the first pve-cluster version that works with rsync 3.2.4; empty if no test is needed
       boot             the systemd units that a member must enable and start
@@ -28,10 +29,11 @@ step_join() {
 {% endif %}
     # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address={{ (own_address or "") | string }} own_links={{ link_numbers | string }}
-{% if storages %}
-    # These storages are described, so the join does not warn that it may remove them.
-    described_storages={{ storages | string }}
-{% endif %}
+    # The join keeps these root keys, this node's own, and that of the running login.
+    join_described_keys={{ root_keys | string }}
+    # It keeps the installer's storage, unless the description has it or excludes it.
+    described_storages={{ storages.described | string }} described_locations={{ storages.locations | string }}
+    unwanted_storages={{ storages.unwanted | string }}
 {% if by_api %}
     need_version_for_api_join 5.0.21
 {% endif %}
@@ -57,6 +59,7 @@ step_join() {
     expect_quorum
     # After the join: merges root's keys through /root/.ssh/authorized_keys.org by running "pvecm updatecerts", runs
     # "systemctl try-restart pveproxy", and removes the lock, authorized_keys.pvegen and authorized_keys2.
+    # "pvesm add" or "pvesm set" keeps the installer's storage, unless the cluster has it for this node.
     want_join_finished
 {% if links %}
     want_links {{ links }}

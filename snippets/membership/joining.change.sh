@@ -12,7 +12,7 @@ join_cluster() {
     judge_member || stop "$wrong" "$wrong_do" "${login_error:-}"
     stop_for_unsafe_links
     judge_member_logins || stop "$wrong" "$wrong_do" "$login_error"
-    warn_of_storage_changes
+    warn_of_foreign_storages
     lock_join
     add_node ask_member "$@"
 }
@@ -91,6 +91,7 @@ unlock_join() {
 add_node() {
     join_ask=$1
     shift
+    record_installer_storages
     # A join replaces the keys in /etc/pve with the cluster's. While /etc/pve is unmounted, sshd finds a copy of them
     # under its second default name, authorized_keys2.
     keys=/root/.ssh/authorized_keys
@@ -113,6 +114,7 @@ add_node() {
         return 0
     fi
     if [ -s "$keys" ]; then remove_key_backup; fi
+    if [ -s /etc/pve/storage.cfg ]; then rm -f "$state_dir/join-storages"; fi
     # Query the member again: a partial join may have left a state that needs its own advice.
     "$join_ask"
     if judge_member; then
@@ -121,7 +123,8 @@ add_node() {
     stop "$wrong" "$wrong_do" "${login_error:-}"
 }
 
-# finish_join: makes Proxmox VE merge authorized_keys.org into the cluster's keys, and releases the join lock.
+# finish_join: makes Proxmox VE merge authorized_keys.org into the cluster's keys, and releases the join lock. The
+# storages come last, so that a failure of theirs blocks no other join.
 finish_join() {
     if [ -e /root/.ssh/authorized_keys.pvegen ]; then offer_earlier_keys || return 1; fi
     run pvecm pvecm updatecerts && run pveproxy systemctl try-restart pveproxy || return 1
@@ -129,22 +132,8 @@ finish_join() {
     if [ "$(cat /etc/pve/priv/pvegen-join/node 2>/dev/null)" = "$node" ]; then
         rm -r /etc/pve/priv/pvegen-join
     fi
-    if holds_join_lock; then run pvesh pvesh delete /access/groups/pvegen-join; fi
-}
-
-# offer_earlier_keys: writes this node's earlier keys to authorized_keys.org, except those that the cluster has revoked.
-offer_earlier_keys() {
-    # Without pmxcfs, the list only seems to be missing.
-    pmxcfs_is_up && cluster_removals=$(read_removed_access /etc/pve/pvegen-removals) && pmxcfs_is_up || return 1
-    earlier_keys=$(read_authorized_keys </root/.ssh/authorized_keys.pvegen) || return 1
-    revoked_keys=$(printf '%s\n' "$cluster_removals" "$earlier_keys" |
-        awk '$2 == "root-keys" { is_revoked[$3] } $1 in is_revoked { print $1, $2 }') || return 1
-    revoked_lines=$(printf '%s' "$revoked_keys" | awk '{ print $2 "d" }') || return 1
-    kept_keys=$(sed -e "$revoked_lines" /root/.ssh/authorized_keys.pvegen) || return 1
-    (umask 077 && printf '%s\n' "$kept_keys" >/root/.ssh/authorized_keys.org) || return 1
-    if [ -z "$revoked_keys" ]; then return 0; fi
-    revoked_names=$(printf '%s\n' "$revoked_keys" | awk '{ printf "%sroot-key/%s", (NR > 1 ? ", " : ""), $1 }')
-    note_warning {{ m("join.revoked_keys", names=v("$revoked_names")) }}
+    if holds_join_lock; then run pvesh pvesh delete /access/groups/pvegen-join || return 1; fi
+    keep_installer_storages
 }
 
 # remove_key_backup: removes the copy of root's authorized keys that sshd used during the join.

@@ -26,7 +26,6 @@ want_joined() {
     elif is_member; then
         same {{ m("cluster.member", cluster=v("$cluster")) }}
     else
-        if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         differs {{ fault("cluster.not_member", cluster=v("$cluster")) }} {{ m("cluster.name", cluster=v("$cluster")) }} \
             {{ m("cluster.to_run", command=v("pvecm add $join_address $*")) }} '' join_cluster "$@"
         predict_membership join
@@ -285,19 +284,27 @@ member_state_matches() {
 }
 
 {!# $new_membership is "join" if check has just reported a pending join, whose cleanup is then pending too. #!}
-# want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
+# want_join_finished: completes this node's join. While it holds the lock, no other node can join.
 want_join_finished() {
     if [ "$phase" = need ]; then return 0; fi
-    if [ "$new_membership" = join ] || holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; then
+    if [ "$new_membership" = join ] || holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ] ||
+        [ -e "$state_dir/join-storages" ]; then
+        if [ "$call" != verify ]; then
+            warn_of_undescribed_keys
+            explain_installer_storages
+        fi
         differs {{ fault("join.unfinished") }} \
             {{ m("join.rest") }} {{ m("unit.to_run", command="pvecm updatecerts") }} '' finish_join
     fi
 }
 
-# describe_finish_join: describes the end of a join, for a plan.
+# describe_finish_join: describes the end of a join, for a plan. The keys are compared, so a plan that leaves one out is
+# stale for a login that would have to keep it.
 describe_finish_join() {
     printf '%s\n' "cluster $cluster" 'run pvecm updatecerts' 'run systemctl try-restart pveproxy'
+    describe_kept_storages
     printf 'info %s\n' {{ m("plan.join_finish") }}
+    name_earlier_keys possible | sed 's/^/+/'
 }
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.

@@ -12,6 +12,7 @@ SETTINGS = f"""
 limit_ssh=10 limit_join=300 limit_quorum=60 limit_unit=30 limit_clock=60 open_minutes=15
 trust=password root_by_key=prohibit-password pve_version=9.1 password='' fingerprint='' new_cluster=''
 join_method=ssh join_member=pve2 join_address=10.0.0.2 join_options='' own_address=10.0.0.1 own_links=0
+join_described_keys='' described_storages='' described_locations='' unwanted_storages=''
 member_said='votes 1' wrong='earlier fault' wrong_do='earlier advice'
 {failing("is_member")}
 """

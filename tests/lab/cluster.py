@@ -114,6 +114,7 @@ class Lab(Nodes):
         self._systems = systems or {}
         self._password_login = password_login
         self._view = support.load_view(text)
+        self._reinstalled: list[str] = []
         self._networks: dict[int, Switch] = {}
         self.node: dict[str, Node] = {}
         self.is_real = real.is_real()
@@ -188,7 +189,7 @@ class Lab(Nodes):
         rest = "".join(line for line in lines if not line.startswith("root:"))
         found = {"/etc/shadow": (f"root:{hash_password(PASSWORD)}:17000:0:99999:7:::\n{rest}".encode(), 0o640)}
         if self._key:
-            private, public = get_root_key(name, 2048)
+            private, public = get_root_key(name + "-new" * self._reinstalled.count(name), 2048)
             found |= {"/root/.ssh/id_rsa": (private.encode(), 0o600), "/root/.ssh/id_rsa.pub": (public.encode(), 0o644)}
         return found
 
@@ -245,6 +246,7 @@ class Lab(Nodes):
         self.text, self.scripts, self._view = text, support.build(text), view
         if name in self.node:
             self.node.pop(name).discard()
+            self._reinstalled.append(name)  # root gets a new key, which the cluster does not know
         self._state = {other: layer for other, layer in self._state.items() if other != name}
         self.add(name)
 

@@ -154,6 +154,8 @@ class Nodes:
         box.put(f"/root/{name}.sh", self.scripts[name])
         if self._key and saved is None:
             private, public = get_root_key(name)
+            if box.exists("/etc/pve/priv/authorized_keys"):  # it has only the key that is replaced here
+                box.put("/etc/pve/priv/authorized_keys", public, 0o600)
             box.put("/root/.ssh/id_rsa", private, 0o600)
             box.put("/root/.ssh/id_rsa.pub", public)
         return box

@@ -16,9 +16,9 @@ TRUE_REMARKS = {
     "packages.(?!none).*": ("packages.dropped", "packages.dropped_backports", "packages.skipped"),
     "mirror.snapshot": ("packages.omitted",),
     "packages.proxy": ("thing.others",),
-    "nodes.[23]": ("join.storage_at_risk",),
-    # The first node cannot get the certificate of the last one.
-    "access.console filter.web|network.moved|mtu.(tunnel|jumbo-dropped)": ("create.unknown",),
+    "nodes.[23]": ("join.storage_kept",),
+    # The first node cannot log in to the others.
+    "access.console nodes.[23]": ("create.unknown",),
     "join.api": ("join.links_untested",),
     "target.alt-p8.*": ("join.links_untested",),
 }

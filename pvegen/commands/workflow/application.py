@@ -78,7 +78,9 @@ class Application:
 
     def __init__(self, deployment: Deployment, approval: Approval) -> None:
         self._deployment, self._approval = deployment, approval
-        deployment.cluster = replace(deployment.cluster, is_plan_confirmed=not approval.yes)
+        deployment.cluster = replace(
+            deployment.cluster, is_plan_confirmed=not approval.yes, has_question=not approval.options
+        )
         self.has_started = False
         self._installation: Installation | None = None
         self._planned: Session | None = None

@@ -17,6 +17,7 @@ echo "${1%/*}" >"$id.folder"
 # The script then leaves line wrapping and the access for a join to pvegen.
 export PVEGEN_RUN=yes
 [ -z "$no_members" ] || export PVEGEN_NO_MEMBERS=yes
+[ -z "$asked" ] || export PVEGEN_ASKED=yes
 # snippets/engine/returns.runtime.sh explains these.
 PVEGEN_RETURNS=$(printf '%s\n' "$returns" | awk '{ for (i = 1; i < NF; i += 3) print $i, $(i + 1), $(i + 2) }')
 export PVEGEN_RETURNS PVEGEN_TIME="$now" PVEGEN_APPLIES="$apply_follows"

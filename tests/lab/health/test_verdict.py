@@ -7,17 +7,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from helpers.messages import has_script_message
 from scripts.import_cluster_support import PROBE
-from scripts.join_api_support import read_fingerprint
-from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
-from scripts.nodes import PASSWORD
 from scripts.support import Run
 from scripts.workstation import SSHWorkstation
 
 from lab import real, states
 from lab.cluster import Lab
-from lab.conftest import MakeLab
 from lab.descriptions import description
 from lab.guest_support import guest, wait_for_service
 from lab.sdn_support import enable_sdn_reload
@@ -192,22 +187,3 @@ def test_firewall_stays_enabled_after_an_immediate_confirmation(standalone: Lab)
         assert nodes.call("pve1", "confirm").expect(0).stdout == "The firewall stays enabled.\n"
         applied.result().check()
     verify_step(nodes, "pve1", "firewall").expect(0)
-
-
-@pytest.mark.parametrize("join", ["ssh", "api"])
-def test_zfs_node_joining_an_lvm_node_is_warned_about_its_storages(lab: MakeLab, join: str) -> None:
-    """A node with local-zfs joins one with local-lvm: the script says so first, and verify names the inactive storage."""
-    nodes = lab(description(real.get_target(), 2, cluster=f'join = "{join}"'))
-    nodes["pve1"].put("/etc/pve/storage.cfg", LOCAL + LVM)
-    nodes["pve2"].put("/etc/pve/storage.cfg", LOCAL + ZFS)
-    nodes.apply("pve1").expect(0)
-    assert "removes storage local-zfs" in "".join(list_notes(nodes.call("pve2", "check").expect(2).stdout))
-    if join == "ssh":
-        joined = nodes.join("pve2")
-    else:
-        joined = nodes.apply("pve2", "--fingerprint", read_fingerprint(nodes), answers={"assword": PASSWORD}).expect(0)
-    notes = list_notes(joined.stdout.partition("pvecm add")[0])
-    assert "removes storage local-zfs" in notes[0] and notes[-1].endswith("pvesm set local-lvm --nodes pve1")
-    assert "storage local-lvm is inactive on this node" in verify_step(nodes, "pve2", "manager").expect(0).stdout
-    nodes["pve2"].run(notes[-1].rpartition(": ")[2], timeout=120).check()
-    assert not has_script_message(verify_step(nodes, "pve2", "manager").expect(0).stdout, "storage.inactive")

@@ -1,53 +1,34 @@
-"""A join replaces storage.cfg. The script says beforehand which of the installer's storages that affects."""
+"""A join replaces /etc/pve. The node keeps its installer's storage, and its undescribed root keys stay out."""
 
 from __future__ import annotations
 
 import pytest
+from helpers.account_support import make_key
 from helpers.messages import has_script_message
 
-from scripts import support
-from scripts.conftest import Make
-from scripts.join_api_support import read_fingerprint
-from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
-from scripts.nodes import PASSWORD, Nodes, describe_plain_nodes
+from scripts.join_support import authorize_joiner
+from scripts.nodes import Nodes, describe_plain_nodes
 
 pytestmark = pytest.mark.sandbox
 
 
-def test_check_warns_without_suggesting_a_table(make: Make) -> None:
-    """check cannot know whether the member has the storage too. If it has, a table would disable it there."""
-    box = make(describe_plain_nodes("pve-9", 2), "pve2", nics={"eth0": ["10.0.0.252/24"]})
-    box.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.252 pve2.example.org pve2\n")
-    box.run("systemctl reset-failed pve-cluster; systemctl start pve-cluster").check()
-    box.put("/etc/pve/storage.cfg", LOCAL + LVM)
-    box.put("/root/pve2.sh", support.build(describe_plain_nodes("pve-9", 2))["pve2"])
-    [warning] = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
-    assert "local-lvm" in warning
-    table = '[[storage]]\nid = "local-lvm"\ntype = "lvmthin"\nvgname = "pve"\nthinpool = "data"\nnodes = ["pve2"]'
-    box.put("/root/pve2.sh", support.build(describe_plain_nodes("pve-9", 2, tables=table))["pve2"])
-    assert list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout) == []
-
-
-@pytest.mark.weekly
-@pytest.mark.parametrize("join", ["ssh", "api"])
-@pytest.mark.parametrize("own", [ZFS, LVM], ids=["zfs", "lvm"])
-def test_apply_names_the_storages_that_differ_before_it_joins(join: str, own: str) -> None:
-    with Nodes(describe_plain_nodes("pve-9", 2, cluster=f'join = "{join}"')) as nodes:
+def test_a_planned_join_keeps_the_storage_and_leaves_out_a_foreign_key() -> None:
+    supplier = make_key("supplier")
+    with Nodes(describe_plain_nodes("pve-9", 2), ["pve1"], system="pve-9:iso-lvm") as nodes:
+        member, joiner = nodes["pve1"], nodes.add("pve2", system="pve-9:iso-zfs-uefi")
+        joiner.run("cat >>/root/.ssh/authorized_keys", stdin=f"{supplier}\n").check()
         nodes.apply("pve1").expect(0)
-        nodes.apply("pve2", "--only", "names").expect(0)
-        nodes.apply("pve2", "--only", "services").expect(0)
-        nodes["pve1"].put("/etc/pve/storage.cfg", LOCAL + LVM)
-        nodes["pve2"].put("/etc/pve/storage.cfg", LOCAL + own)
-        if join == "ssh":
-            joined = nodes.join("pve2")
-        else:
-            option = ["--fingerprint", read_fingerprint(nodes)]
-            joined = nodes.apply("pve2", *option, answers={"assword": PASSWORD}).expect(0)
-        notes = list_notes(joined.stdout.partition("pvecm add")[0])
-        if join == "api":
-            assert has_script_message(notes.pop(0), "join.untested_api")
-        if own == LVM:
-            assert notes == []
-        else:
-            assert "removes storage local-zfs" in notes[0] and 'pool = "rpool/data"' in notes
-            assert notes[-1].endswith("pvesm set local-lvm --nodes pve1")
+        authorize_joiner(nodes, "pve2")
+
+        nodes.call("pve2", "plan", "/root/plan").expect(2)
+        plan = joiner.read("/root/plan")
+        assert has_script_message(plan, "join.keys_left_out") and "root@pve2)" not in plan
+        assert has_script_message(plan, "join.storage_kept", id="local-zfs")
+
+        joined = nodes.apply("pve2", "--plan", "/root/plan").expect(0)
+        assert has_script_message(joined.stdout, "join.storage_foreign", id="local-lvm")
+        nodes.wait_for_replication()
+        assert "\tnodes pve2\n" in member.read("/etc/pve/storage.cfg").partition("zfspool: local-zfs\n")[2]
+        assert supplier not in member.read("/root/.ssh/authorized_keys")
+        assert joiner.read("/var/lib/pvegen/mypve/earlier-root-keys") == f"{supplier}\n"
+        nodes.verify("pve2").expect(0)

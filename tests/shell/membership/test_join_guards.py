@@ -107,7 +107,7 @@ def test_the_results_of_the_link_test_allow_or_stop_the_join(joiner: Joiner, nam
 
 
 def test_the_links_are_tested_just_before_pvecm(joiner: Joiner) -> None:
-    skipped = ("prepare_join", "ask_member", "judge_member", "warn_of_storage_changes", "lock_join", "add_node")
+    skipped = ("prepare_join", "ask_member", "judge_member", "warn_of_foreign_storages", "lock_join", "add_node")
     mocks = "".join(f"{name}() {{ :; }}\n" for name in skipped)
     assert has_failure(joiner.run(f"{mocks}answer=in; join_cluster", BLOCKED), "join.links_blocked")
 

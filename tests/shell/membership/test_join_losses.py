@@ -13,7 +13,7 @@ MOCKS = "".join(
     f"{function}() {{ :; }}\n"
     for function in (
         "before_pvecm", "pmxcfs_is_up", "ask_member", "is_right_member", "ask_password", "ask_by_api", "judge_member",
-        "warn_of_storage_changes", "lock_join", "lock_by_api", "stop_for_unsafe_links",
+        "warn_of_foreign_storages", "lock_join", "lock_by_api", "stop_for_unsafe_links",
     )
 )  # fmt: skip
 

@@ -25,7 +25,7 @@ ENDING_GUARDS = (
 PASSING = (
     *ENDING_GUARDS,
     *("pmxcfs_is_up", "judge_member", "is_right_member", "has_own_address", "ask_member", "ask_by_api"),
-    *("ask_password", "warn_of_storage_changes", "point", "judge_member_logins"),
+    *("ask_password", "warn_of_foreign_storages", "point", "judge_member_logins"),
 )
 NODE = """
 answer=in password=known bad=0

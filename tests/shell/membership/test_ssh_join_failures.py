@@ -5,12 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from helpers.account_support import make_key
 from helpers.membership_support import MEMBER, SETTINGS, assert_node_outcomes
 from helpers.outcome_tables import Outcome, failing, failing_for, printing, succeeding
 from helpers.shell_runner import ShellRunner
-
-from pvegen.tables.accounts.model import compute_fingerprint
 
 pytestmark = pytest.mark.not_quick
 
@@ -83,14 +80,14 @@ def test_only_a_node_outside_the_cluster_joins(shell: ShellRunner, command: str)
     table = {
         "": Outcome(0, "differs"),
         MEMBER: Outcome(),
-        "call=check": Outcome(0, "warn_of_storages_at_risk differs want_units"),
+        "call=check": Outcome(0, "differs want_units"),
     }
     assert_node_outcomes(shell, command, table)
 
 
 def test_a_key_that_cannot_be_sent_stops_the_join(shell: ShellRunner) -> None:
     shell.write("/root/.ssh/id_rsa.pub", "key\n")
-    setup = succeeding("prepare_join", "stop_for_unsafe_links", "warn_of_storage_changes", "lock_join")
+    setup = succeeding("prepare_join", "stop_for_unsafe_links", "warn_of_foreign_storages", "lock_join")
     setup += "answer=out; judge_member() { [ $answer = in ]; }; ssh() { trace ssh; touch sent; }\n"
     setup += "ask_member() { [ ! -e sent ] || answer=in; }"
     table = {
@@ -173,6 +170,8 @@ def test_the_copy_of_the_keys_and_the_lock_stay_until_the_keys_are_merged(shell:
         f"rm {copy} {holder}; new_membership=join": Outcome(0, "pvecm systemctl"),
         "echo group:pvegen-join::pve1: >/etc/pve/user.cfg": Outcome(0, "pvecm systemctl pvesh"),
         "ln -sf other .ssh/authorized_keys2": Outcome(0, "pvecm systemctl link"),
+        f'rm {copy} {holder}; mkdir -p "$state_dir"; touch "$state_dir/join-storages"': Outcome(0, "pvecm systemctl"),
+        failing("keep_installer_storages"): Outcome(1, "pvecm systemctl"),
         "phase=need": Outcome(0, "copy link lock"),
         "mkdir .ssh/authorized_keys.org": Outcome(1, "copy link lock"),
         failing("pmxcfs_is_up"): Outcome(1, "copy link lock"),
@@ -188,24 +187,6 @@ def test_the_copy_of_the_keys_and_the_lock_stay_until_the_keys_are_merged(shell:
     assert_node_outcomes(shell, "want_join_finished", table, setup=setup, afterwards=remains)
 
 
-def test_the_keys_that_the_cluster_has_revoked_are_not_merged(shell: ShellRunner) -> None:
-    anna, carl = make_key("anna"), make_key("carl")
-    shell.write("/root/.ssh/authorized_keys.pvegen", f'# keys\nfrom="10.0.0.9" {carl}\n{anna}\n{carl} again\n')
-    shell.record("perl")
-    revocation = f"root-keys {compute_fingerprint(carl)}"
-    table = {
-        "": Outcome(0, "pvecm systemctl lines_4"),
-        f"echo 1 {revocation} >/etc/pve/pvegen-removals.dates": Outcome(0, "pvecm systemctl lines_2 anna"),
-        f"echo 1a2b {revocation} >/etc/pve/pvegen-removals": Outcome(0, "pvecm systemctl lines_2 anna"),
-        f"echo 1 bundle {compute_fingerprint(carl)} >/etc/pve/pvegen-removals.dates": Outcome(
-            0, "pvecm systemctl lines_4"
-        ),
-    }
-    merged = f"""trace lines_$(wc -l </root/.ssh/authorized_keys.org)
-        [ "$(sed 1d /root/.ssh/authorized_keys.org)" != '{anna}' ] || trace anna"""
-    assert_node_outcomes(shell, "want_join_finished", table, setup=MOUNTED, afterwards=merged)
-
-
 def test_an_old_pvecm_does_not_join_with_a_new_rsync(shell: ShellRunner) -> None:
     setup = "phase=need\n" + succeeding("package_older") + printing("rsync", "rsync version 3.2.4")
     table = {
@@ -215,15 +196,3 @@ def test_an_old_pvecm_does_not_join_with_a_new_rsync(shell: ShellRunner) -> None
         MEMBER: Outcome(),
     }
     assert_node_outcomes(shell, "need_rsync_copies 7.3", table, setup=setup)
-
-
-def test_only_undescribed_storages_that_the_join_changes_are_named(shell: ShellRunner) -> None:
-    shell.write("/etc/pve/storage.cfg", "zfspool: local-zfs\n\tpool rpool/data\n")
-    table = {
-        "": Outcome(0, "", "join.storage_lost"),
-        "described_storages=local-zfs": Outcome(),
-        "member_said='storage local-zfs -'": Outcome(),
-        "member_said='storage local-zfs pve2'": Outcome(0, "", "join.storage_restricted"),
-        "member_said='storage local-zfs -'; rm /etc/pve/storage.cfg": Outcome(0, "", "join.storage_foreign"),
-    }
-    assert_node_outcomes(shell, "warn_of_storage_changes", table)

@@ -459,6 +459,7 @@ def test_a_leftover_temporary_key_is_removed_by_the_next_run(admin_host: MockSsh
                 "input_lines",
                 "answers",
                 "no_members",
+                "asked",
                 "now",
                 "returns",
                 "apply_follows",

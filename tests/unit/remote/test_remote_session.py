@@ -263,7 +263,8 @@ def test_a_new_first_node_does_not_create_a_second_cluster(state: str, options: 
 
 
 @pytest.mark.parametrize(
-    ("selected", "last_state", "no_members"), [((), "new", "yes"), ((), "", ""), (("pve1",), "new", "")]
+    ("selected", "last_state", "no_members"),
+    [((), "new", "yes"), ((), "", ""), (("pve1",), "new", "yes"), (("pve1",), "", "")],
 )
 def test_the_first_script_skips_its_search_for_members_only_if_all_nodes_are_known_to_be_outside(
     selected: tuple[str, ...], last_state: str, no_members: str

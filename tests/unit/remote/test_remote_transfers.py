@@ -169,6 +169,7 @@ def test_a_script_gets_its_input_and_all_its_output_is_printed() -> None:
         "input_lines": "2",
         "answers": "",
         "no_members": "",
+        "asked": "",
         "returns": "",
         "apply_follows": "",
     }
