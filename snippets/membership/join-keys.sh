@@ -23,12 +23,12 @@ classify_earlier_keys() {
     earlier_key_text=$(print_earlier_keys) || return 1
     earlier_key_records=$(printf '%s\n' "$earlier_key_text" | read_authorized_keys) || return 1
     own_root_keys=$(print_key_file root /root/.ssh/id_rsa.pub | read_authorized_keys | cut -d ' ' -f 1)
-    printf '%s\n' "$earlier_key_records" | login=$(print_login | grep -e '^ssh root ') \
+    printf '%s\n' "$earlier_key_records" | login=$(print_login | grep -e '^ssh root ' -e '^ssh .* unknown$') \
         awk -v described=" $join_described_keys $own_root_keys " '
         NF {
             if (index(ENVIRON["login"] " ", " " $1 " ")) class = "login"
             else if (index(described, " " $1 " ")) class = "described"
-            else class = ENVIRON["login"] == "ssh root unknown" ? "possible" : "other"
+            else class = ENVIRON["login"] ~ / unknown$/ ? "possible" : "other"
             printf "%s %s %s", class, $1, $2
             for (i = 6; i <= NF; i++) printf " %s", $i
             print ""

@@ -7,6 +7,11 @@ record_installer_storages() {
     if [ -n "$recorded_storages" ]; then save "$state_dir/join-storages" "$recorded_storages$line_break"; fi
 }
 
+# forget_installer_storages: deletes the record after a failed join, unless that has cost the node its storage.cfg.
+forget_installer_storages() {
+    if [ -n "$(read_sections /etc/pve/storage.cfg)" ]; then rm -f "$state_dir/join-storages"; fi
+}
+
 # keep_installer_storages: gives the recorded storages to this node again, and deletes the record.
 keep_installer_storages() {
     for kept_storage in $(list_undescribed_storages | awk '$3 == "kept" { print $1 "=" $2 }'); do

@@ -114,7 +114,7 @@ add_node() {
         return 0
     fi
     if [ -s "$keys" ]; then remove_key_backup; fi
-    if [ -s /etc/pve/storage.cfg ]; then rm -f "$state_dir/join-storages"; fi
+    forget_installer_storages
     # Query the member again: a partial join may have left a state that needs its own advice.
     "$join_ask"
     if judge_member; then

@@ -180,7 +180,7 @@ def test_the_copy_of_the_keys_and_the_lock_stay_until_the_keys_are_merged(shell:
         failing("pvecm"): Outcome(1, "copy link lock"),
         failing("systemctl"): Outcome(1, "pvecm copy link lock"),
     }
-    setup = f"ln -s authorized_keys.pvegen .ssh/authorized_keys2\n{MOUNTED}"
+    setup = f"ln -s authorized_keys.pvegen .ssh/authorized_keys2\n{MOUNTED}" + succeeding("print_login")
     remains = f"""[ ! -e {copy} ] || trace copy
         [ ! -L /root/.ssh/authorized_keys2 ] || trace link
         [ ! -e {holder} ] || trace lock"""
