@@ -71,7 +71,12 @@ class NodeRunner:
             with self._create_interruptible_script_run(node, output.append) as run:
                 node.upload_script()
                 arguments = [node.script_path, "check", *self._request.list_script_options(node), *node.plan_options]
-                status = run.run(arguments, returns=self._format_returns(node), apply_follows=True)
+                status = run.run(
+                    arguments,
+                    no_members=self._creates_first_cluster(node),
+                    returns=self._format_returns(node),
+                    apply_follows=True,
+                )
                 run.finish()
         except (UserError, RunLostError) as error:
             status = 1
@@ -133,7 +138,7 @@ class NodeRunner:
                     node.receipt_path,
                     stdin,
                     answers=self._request.action == "apply",
-                    no_members=not node.joins and self._logins.are_all_outside_cluster(),
+                    no_members=self._creates_first_cluster(node),
                     asked=self._request.cluster.has_question,
                     returns=self._format_returns(node),
                 )
@@ -168,7 +173,11 @@ class NodeRunner:
             node.receipt_path,
         ]
         status = self.statuses[node.name] = run.run(
-            arguments, node.receipt_path, returns=self._format_returns(node), apply_follows=self.apply_follows
+            arguments,
+            node.receipt_path,
+            no_members=self._creates_first_cluster(node),
+            returns=self._format_returns(node),
+            apply_follows=self.apply_follows,
         )
         self.receipts[node.name] = run.finish(node.receipt_path)
         content = run.finish(node.plan_path)
@@ -177,6 +186,10 @@ class NodeRunner:
         if not content:
             raise run_error("plan_not_fetched", node=node.name, path=node.plan_path)
         self.plans[node.name] = parse_plan(f"{node.name}:{node.plan_path}", content)
+
+    def _creates_first_cluster(self, node: Node) -> bool:
+        """Return whether this is the first node, and no described node is in a cluster."""
+        return not node.joins and self._logins.are_all_outside_cluster()
 
     def _format_returns(self, node: Node) -> str:
         """Return the removed users, keys and permissions that were described again, for the script."""

@@ -7,9 +7,9 @@ record_installer_storages() {
     if [ -n "$recorded_storages" ]; then save "$state_dir/join-storages" "$recorded_storages$line_break"; fi
 }
 
-# forget_installer_storages: deletes the record after a failed join, unless that has cost the node its storage.cfg.
+# forget_installer_storages: deletes the record after a failed join, unless that has cost the node its storages.
 forget_installer_storages() {
-    if [ -n "$(read_sections /etc/pve/storage.cfg)" ]; then rm -f "$state_dir/join-storages"; fi
+    if [ -n "$(read_present_storages)" ]; then rm -f "$state_dir/join-storages"; fi
 }
 
 # keep_installer_storages: gives the recorded storages to this node again, and deletes the record.
@@ -26,7 +26,7 @@ keep_installer_storages() {
 # keep_installer_storage ID LOCATION: ensures that this node has a storage there. It prefers an equal storage of any ID,
 # because two storages on one pool would each list the other's volumes. The nodes of a described one stay as they are.
 keep_installer_storage() {
-    equal_storages=$(read_sections /etc/pve/storage.cfg | list_storage_locations |
+    equal_storages=$(read_present_storages | list_storage_locations |
         awk -v location="$2" '$2 == location { printf "%s ", $1 }')
     cluster_storages=$(read_storages)
     extended_storage='' new_storage_id=$1

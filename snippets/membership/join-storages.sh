@@ -9,12 +9,17 @@
       $unwanted_storages    the installer's IDs that the description keeps from this node
     read_sections prints "ID TYPE" for each storage, and "ID TYPE KEY VALUE" for each of its options. #!}
 
-# read_installer_storages: prints the records of read_sections for the storages that this node had before its join.
+# read_present_storages: prints the records of read_sections for this node's storages, or after the join the cluster's.
+read_present_storages() {
+    read_sections /etc/pve/storage.cfg
+}
+
+# read_installer_storages: prints those records for the storages that this node had before its join.
 read_installer_storages() {
     if [ -e "$state_dir/join-storages" ]; then
         query_file "$state_dir/join-storages"
     elif ! is_member; then
-        read_sections /etc/pve/storage.cfg | awk '$1 ~ /^local-(lvm|zfs|btrfs)$/ && $3 != "nodes"'
+        read_present_storages | awk '$1 ~ /^local-(lvm|zfs|btrfs)$/ && $3 != "nodes"'
     fi
 }
 

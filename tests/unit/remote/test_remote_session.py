@@ -266,13 +266,14 @@ def test_a_new_first_node_does_not_create_a_second_cluster(state: str, options: 
     ("selected", "last_state", "no_members"),
     [((), "new", "yes"), ((), "", ""), (("pve1",), "new", "yes"), (("pve1",), "", "")],
 )
+@pytest.mark.parametrize("action", ["plan", "apply"])
 def test_the_first_script_skips_its_search_for_members_only_if_all_nodes_are_known_to_be_outside(
-    selected: tuple[str, ...], last_state: str, no_members: str
+    selected: tuple[str, ...], last_state: str, no_members: str, action: str
 ) -> None:
     cluster = make_cluster()
     for node, state in zip(cluster.nodes, ("new", "standalone", last_state), strict=True):
         node.ssh.answer("greet", greet(state))
-    make_session(cluster, "apply", selected).run(1)
+    make_session(cluster, action, selected).run(1)
     assert cluster.nodes[0].ssh.list_calls("follow")[-1].variables["no_members"] == no_members
 
 
