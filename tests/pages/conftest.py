@@ -18,6 +18,10 @@ from .runner import Console, Host, PageWorkstation
 
 # The description that pages use unless they write their own.
 DEFAULT_CLUSTER = Path(__file__).with_name("cluster.toml")
+# A script learns the key of its login from the journal, which the sandbox lacks.
+JOURNALCTL = """#!/bin/sh
+case $* in *SYSLOG_IDENTIFIER=sshd*) tac /run/standin/log/sshd | tr -d '\\r' ;; *) exec /usr/bin/journalctl "$@" ;; esac
+"""
 
 
 @pytest.fixture
@@ -50,6 +54,7 @@ def nodes(page_workstation: PageWorkstation) -> Iterator[dict[str, Host]]:
                 page_workstation.nodes = made
                 for node, box in made.node.items():
                     box.remove(f"/root/{node}.sh")
+                    box.put("/usr/sbin/journalctl", JOURNALCTL, 0o755)
                     self[node] = Console(box)
                 return self[name]
 

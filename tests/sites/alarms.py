@@ -19,6 +19,8 @@ TRUE_REMARKS = {
     "nodes.[23]": ("join.storage_kept",),
     # The first node cannot log in to the others.
     "access.console nodes.[23]": ("create.unknown",),
+    # The sandbox has no journal that names the key of a login.
+    "access.ssh nodes.[23]": ("join.keys_kept",),
     "join.api": ("join.links_untested",),
     "target.alt-p8.*": ("join.links_untested",),
 }
