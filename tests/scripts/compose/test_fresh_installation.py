@@ -104,12 +104,11 @@ def formed_cluster() -> Iterator[Nodes]:
 
 @pytest.mark.core
 @pytest.mark.trap("B26")
-def test_a_join_keeps_all_authorized_keys(formed_cluster: Nodes) -> None:
+def test_a_join_keeps_the_clusters_keys_and_adds_no_undescribed_one(formed_cluster: Nodes) -> None:
     """A join discards the node's /etc/pve, including the file to which its authorized_keys links."""
     for box in formed_cluster.node.values():
-        assert can_log_in_with_key(box, get_root_key("admin of pve1")[0]) and can_log_in_with_key(
-            box, get_root_key("admin of pve2")[0]
-        )
+        assert can_log_in_with_key(box, get_root_key("admin of pve1")[0])
+        assert not can_log_in_with_key(box, get_root_key("admin of pve2")[0])
         assert not box.exists(f"{LINK}.org") and list_leftover_files(box) == []
         assert box.run(f"ls -d {LINK}2").status != 0
     formed_cluster.assert_healthy()
