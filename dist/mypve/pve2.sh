@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7e2655b4a1ebdcd4ac056fadf0c708cdab3fe6bf951faffceeeeec0cd09241a5'
+digest='71d9bca85d99c857bc0e45b2a6ff2efcf1439cdf8ffd286b30a2fc552aff5a57'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -364,6 +364,11 @@ step_join() {
     need_rsa_host_key
     # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address='10.0.0.252' own_links='0'
+    # The join keeps these root keys, this node's own, and that of the running login.
+    join_described_keys=''
+    # It keeps the installer's storage, unless the description has it or excludes it.
+    described_storages='' described_locations=''
+    unwanted_storages=''
     # Unless this node is already a member, runs "pvecm add 10.0.0.251". Irreversible.
     # Refuses before any change if the local /etc/pve holds guests or settings.
     # pvecm restarts corosync, pve-cluster, pvedaemon and pveproxy, and writes /etc/corosync/authkey and
@@ -376,6 +381,7 @@ step_join() {
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
     # After the join: merges root's keys through /root/.ssh/authorized_keys.org by running "pvecm updatecerts", runs
     # "systemctl try-restart pveproxy", and removes the lock, authorized_keys.pvegen and authorized_keys2.
+    # "pvesm add" or "pvesm set" keeps the installer's storage, unless the cluster has it for this node.
     want_join_finished
 }
 
@@ -440,7 +446,8 @@ step_health() {
 #   ha-health                     Whether HA can recover its guests
 #   health                        The disks below the system and the enabled storages, whether or not they are described
 #   job-failures                  Failed backup and replication jobs
-#   join-storages                 The storages of a joining node
+#   join-keys            changes  The root keys of a joining node
+#   join-storages        changes  The storages of a joining node
 #   joining              changes  Joining a cluster through one of its members
 #   jumbo-frames                  Jumbo frames between the members
 #   membership           changes  Cluster membership
@@ -2326,83 +2333,244 @@ report_job_failure() {
 }
 
 # ---------------------------------------------------------------------------
-# The storages of a joining node. A join replaces its storage.cfg with the cluster's. That matters if the nodes were
-# installed on different file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages 36bef76ba2a612b50cd02d0bec5663ee7854575ca4d375d60c3b86962e860652
+# The root keys of a joining node. The join replaces them with the cluster's, and adds only those that are needed.
+# Each key has one of these classes:
+#   described  the description has it, or it is this node's own
+#   login      the login of this run has used it
+#   possible   that login may have used it: it came over SSH, and its key is unknown
+#   other      any other key, which stays out of the cluster
+# CHAPTER join-keys 3562be46cb6682887d0405d1a6c1d806a8c72fe11605b0a5b488ce51c7a91b8b
 
-# warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
-# the member. It suggests no table: if the member has the storage too, one for this node would disable it there.
-warn_of_storages_at_risk() {
-    for local_storage in $(list_installer_storages); do
-        if is_word "$local_storage" "${described_storages:-}"; then continue; fi
-        note "also: ""Joining removes storage $local_storage from this node, unless $join_member has it too. Nodes that were installed on the same file system need no action. Otherwise apply shows how to keep the storage; its data stays on the disks."
+# print_earlier_keys: prints the authorized_keys that root has, or had, before the join. Proxmox VE may not have merged
+# authorized_keys.org yet (setup_ssh_keys in PVE::Cluster::Setup).
+print_earlier_keys() {
+    if [ -e /root/.ssh/authorized_keys.pvegen ]; then
+        print_key_file root /root/.ssh/authorized_keys.pvegen
+    elif ! is_member; then
+        print_key_file root /root/.ssh/authorized_keys && print_key_file root /root/.ssh/authorized_keys.org
+    fi
+}
+
+# classify_earlier_keys: prints "CLASS FINGERPRINT LINE-NUMBER [COMMENT]" for each key of print_earlier_keys.
+classify_earlier_keys() {
+    earlier_key_text=$(print_earlier_keys) || return 1
+    earlier_key_records=$(printf '%s\n' "$earlier_key_text" | read_authorized_keys) || return 1
+    own_root_keys=$(print_key_file root /root/.ssh/id_rsa.pub | read_authorized_keys | cut -d ' ' -f 1)
+    printf '%s\n' "$earlier_key_records" | login=$(print_login | grep -e '^ssh root ' -e '^ssh .* unknown$') \
+        awk -v described=" $join_described_keys $own_root_keys " '
+        NF {
+            if (index(ENVIRON["login"] " ", " " $1 " ")) class = "login"
+            else if (index(described, " " $1 " ")) class = "described"
+            else class = ENVIRON["login"] ~ / unknown$/ ? "possible" : "other"
+            printf "%s %s %s", class, $1, $2
+            for (i = 6; i <= NF; i++) printf " %s", $i
+            print ""
+        }'
+}
+
+# name_earlier_keys CLASS: prints the name of each key of that class on a line.
+name_earlier_keys() {
+    classify_earlier_keys | awk -v class="$1" '
+        $1 == class && !seen[$2]++ {
+            name = "root-key/" $2
+            print name (sub(/^[^ ]+ [^ ]+ [^ ]+ /, "") ? " (" $0 ")" : "")
+        }'
+}
+
+# warn_of_undescribed_keys: names the undescribed keys that the join leaves out, or must add to the cluster's.
+warn_of_undescribed_keys() {
+    undescribed_key_names=$(name_earlier_keys other | paste -s -d ' ' -)
+    if [ -n "$undescribed_key_names" ]; then
+        note_warning "The join leaves out these undescribed root keys: $undescribed_key_names. They lose their access unless the cluster has them too. To keep one, add it to root_keys. Their lines are saved in $state_dir/earlier-root-keys."
+    fi
+    undescribed_key_names=$(name_earlier_keys possible | paste -s -d ' ' -)
+    if [ -n "$undescribed_key_names" ]; then
+        note_warning "The key of this SSH login is unknown, so the join gives these undescribed keys root access to all nodes, unless they are revoked: $undescribed_key_names. To leave them out, apply at the console, or in a new login outside tmux and screen."
+    fi
+}
+
+# --- State-changing functions for the root keys of a node that has joined
+
+# offer_earlier_keys: writes the keys that the cluster gets to authorized_keys.org, and the others to the store. The
+# cluster's own line for a described key counts, because its options may restrict the key.
+offer_earlier_keys() {
+    # Without pmxcfs, the files only seem to be missing.
+    pmxcfs_is_up && cluster_removals=$(read_removed_access /etc/pve/pvegen-removals) &&
+        cluster_key_text=$(print_key_file root /etc/pve/priv/authorized_keys) && pmxcfs_is_up || return 1
+    key_classes=$(classify_earlier_keys) || return 1
+    # Each line becomes "offered|omitted|revoked FINGERPRINT LINE-NUMBER".
+    key_decisions=$({
+        printf '%s\n' "$cluster_key_text" | read_authorized_keys
+        printf '%s\n' "$cluster_removals" "$key_classes"
+    } | awk '
+        $1 ~ /^SHA256:/ { is_present[$1]; next }
+        $2 == "root-keys" { is_revoked[$3] }
+        $1 !~ /^[a-z]+$/ { next }
+        $2 in is_revoked { print "revoked", $2, $3; next }
+        $1 == "other" { print "omitted", $2, $3; next }
+        $1 != "described" || !($2 in is_present) { print "offered", $2, $3 }') || return 1
+    omitted_keys=$(select_earlier_keys 'omitted|revoked') || return 1
+    if [ -n "$omitted_keys" ]; then
+        (umask 077 && printf '%s\n' "$omitted_keys" >>"$state_dir/earlier-root-keys") || return 1
+    fi
+    (umask 077 && select_earlier_keys offered >/root/.ssh/authorized_keys.org) || return 1
+    revoked_names=$(printf '%s\n' "$key_decisions" |
+        awk '$1 == "revoked" { printf "%sroot-key/%s", (count++ ? ", " : ""), $2 }')
+    if [ -n "$revoked_names" ]; then note_warning "The cluster has revoked these keys, so they can no longer log in to this node: $revoked_names"; fi
+}
+
+# select_earlier_keys PATTERN: prints the lines of the keys whose decision in $key_decisions matches.
+select_earlier_keys() {
+    printf '%s\n' "$key_decisions" | awk -v pattern="$1" '
+        NR == FNR { if ($1 ~ pattern) is_selected[$3]; next }
+        FNR in is_selected' - /root/.ssh/authorized_keys.pvegen
+}
+
+# ---------------------------------------------------------------------------
+# The storages of a joining node. A join replaces its storage.cfg with the cluster's, so the installer's local-lvm,
+# local-zfs or local-btrfs is recorded in $state_dir/join-storages, and added again afterwards.
+# Two storages are equal if they have the same location: "TYPE:VGNAME:THINPOOL:POOL:PATH".
+# CHAPTER join-storages ade68e37868b49b323dededa203a8469a4f111068a26abd3ab5372ffb7e9bbd7
+
+# read_present_storages: prints the records of read_sections for this node's storages, or after the join the cluster's.
+read_present_storages() {
+    read_sections /etc/pve/storage.cfg
+}
+
+# read_installer_storages: prints those records for the storages that this node had before its join.
+read_installer_storages() {
+    if [ -e "$state_dir/join-storages" ]; then
+        query_file "$state_dir/join-storages"
+    elif ! is_member; then
+        read_present_storages | awk '$1 ~ /^local-(lvm|zfs|btrfs)$/ && $3 != "nodes"'
+    fi
+}
+
+# list_storage_locations <RECORDS: prints "ID LOCATION" for each storage. A shared one equals no local storage.
+list_storage_locations() {
+    awk '
+        NF == 2 { ids[++count] = $1; type[$1] = $2 }
+        NF > 2 { option[$1, $3] = $4 }
+        END {
+            for (number = 1; number <= count; number++) {
+                id = ids[number]
+                print id, (option[id, "shared"] == 1 ? "shared-" : "") type[id] ":" option[id, "vgname"] ":" \
+                    option[id, "thinpool"] ":" option[id, "pool"] ":" option[id, "path"]
+            }
+        }'
+}
+
+# list_undescribed_storages: prints "ID LOCATION kept|dropped" for each of the installer's storages that the
+# description does not give to this node.
+list_undescribed_storages() {
+    read_installer_storages | list_storage_locations | while read -r installer_id installer_location; do
+        if is_word "$installer_location" "$described_locations"; then continue; fi
+        if is_word "$installer_id" "$unwanted_storages"; then
+            printf '%s\n' "$installer_id $installer_location dropped"
+        elif ! is_word "$installer_id" "$described_storages"; then
+            printf '%s\n' "$installer_id $installer_location kept"
+        fi
     done
 }
 
-# warn_of_storage_changes: names the installer's storages that the join removes from this node, and those that it adds
-# without their disks. The member has printed "storage ID NODES" for each of its storages, with "-" for all nodes.
-warn_of_storage_changes() {
-    own_storages=$(list_installer_storages)
-    for local_storage in $own_storages; do
-        if is_word "$local_storage" "${described_storages:-}"; then continue; fi
-        storage_nodes=$(get_member_value "storage $local_storage")
-        case ,$storage_nodes, in
-            ,-, | *",$node,"*) ;;
-            ,,) advise_keeping_storage "$local_storage" "Joining removes storage $local_storage from this node; its data stays on the disks." ;;
-            *) note "also: ""The cluster restricts storage $local_storage to other nodes. To keep it on this node, run after the join: pvesm set $local_storage --nodes $storage_nodes,$node" ;;
-        esac
+# explain_installer_storages: says what the join does with each of them. It does not ask the member.
+explain_installer_storages() {
+    for explained_id in $(list_undescribed_storages | awk '$3 == "dropped" { print $1 }'); do
+        note_warning "The join removes storage $explained_id from this node, because storage is exclusive or the description limits it to other nodes. Its data stays on the disks. To keep it, describe it for this node."
     done
+    if [ "$call" != check ]; then return 0; fi
+    for explained_id in $(list_undescribed_storages | awk '$3 == "kept" { print $1 }'); do
+        note "also: ""The join keeps storage $explained_id. If needed, it adds the storage for this node, or this node to an equal storage."
+    done
+}
+
+# warn_of_foreign_storages: names the installer's storages that the join gives to this node without their disks. The
+# member has printed "storage ID NODES" for each of its storages, with "-" for all nodes.
+warn_of_foreign_storages() {
+    own_storages=$(read_installer_storages | awk 'NF == 2 { printf "%s ", $1 }')
     for local_storage in local-lvm local-zfs local-btrfs; do
-        if is_word "$local_storage" "$own_storages ${described_storages:-}"; then continue; fi
+        if is_word "$local_storage" "$own_storages $described_storages"; then continue; fi
         if [ "$(get_member_value "storage $local_storage")" != - ]; then continue; fi
         storage_nodes=$(get_member_value members |
             parse_members | awk '$1 == "node" { printf "%s%s", (count++ ? "," : ""), $2 }')
-        note "also: ""The cluster has storage $local_storage on all nodes, but this node was installed without it, so it will be inactive here. To restrict it, list only the nodes that have it: pvesm set $local_storage --nodes $storage_nodes"
+        note_warning "The cluster has storage $local_storage on all nodes, but this node was installed without it, so it will be inactive here. To restrict it, list only the nodes that have it: pvesm set $local_storage --nodes $storage_nodes"
     done
     show
 }
 
-# list_installer_storages: prints the IDs of the installer's storages that this node has, on one line.
-list_installer_storages() {
-    if [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
-    awk "$awk_sections"'Key == "" && SectionId ~ /^local-(lvm|zfs|btrfs)$/ { printf "%s ", SectionId }' /etc/pve/storage.cfg
-}
-
-# advise_keeping_storage ID WARNING: prints the warning, and how to define the storage in the cluster.
-advise_keeping_storage() {
-    if ! is_word "$(print_storage_options "$1" | sed -n 's/^type //p')" 'lvmthin zfspool btrfs'; then
-        storage_command=$(format_pvesm_add "$1")
-        note "also: $2 ""To keep the storage, run after the join: $storage_command"
-        return 0
-    fi
-    note "also: $2 "'To keep the storage, add these lines to the description, with every node that has it in nodes. Then build again, and run apply on the first node:'
-    while read -r storage_line; do note "also: $storage_line"; done <<END
-$(format_storage_table "$1")
+# with_storage_definition ID NEW-ID COMMAND...: runs the command with further arguments: the "pvesm add" that gives the
+# installer's storage to this node alone.
+with_storage_definition() {
+    definition_records=$(read_installer_storages | awk -v id="$1" '$1 == id') defined_id=$2
+    shift 2
+    while read -r _ defined_type defined_key defined_value; do
+        if [ -z "$defined_key" ]; then
+            set -- "$@" pvesm add "$defined_type" "$defined_id"
+        else
+            set -- "$@" "--$defined_key" "$defined_value"
+        fi
+    done <<END
+$definition_records
 END
+    "$@" --nodes "$node"
 }
 
-# print_storage_options ID: prints "type TYPE", then "KEY VALUE" for each option of the storage except its nodes.
-print_storage_options() {
-    awk -v id="$1" "$awk_sections"'
-        SectionId == id && Key != "nodes" { print (Key == "" ? "type " SectionType : Key " " Value) }
-    ' /etc/pve/storage.cfg
+# describe_kept_storages: prints the commands that may keep the installer's storages, for a plan.
+describe_kept_storages() {
+    for planned_id in $(list_undescribed_storages | awk '$3 == "kept" { print $1 }'); do
+        with_storage_definition "$planned_id" "$planned_id" print_plan_command may-run
+    done
 }
 
-# format_storage_table ID: prints the storage as a table of the description, restricted to this node.
-format_storage_table() {
-    printf '[[storage]]\nid = "%s"\n' "$1"
-    print_storage_options "$1" | awk '
-        $1 == "content" { gsub(/,/, "\", \"", $2); print "content = [\"" $2 "\"]" }
-        $1 ~ /^(sparse|nocow|disable)$/ { print $1 " = " ($2 ? "true" : "false") }
-        $1 ~ /^(type|path|pool|vgname|thinpool|blocksize)$/ { print $1 " = \"" $2 "\"" }'
-    printf 'nodes = ["%s"]\n' "$node"
+# --- State-changing functions for the storages of a joining node
+
+# record_installer_storages: records them before the join. The record of an interrupted join stays.
+record_installer_storages() {
+    recorded_storages=$(read_installer_storages)
+    require_answers
+    if [ -n "$recorded_storages" ]; then save "$state_dir/join-storages" "$recorded_storages$line_break"; fi
 }
 
-# format_pvesm_add ID: prints the command that creates the storage, restricted to this node.
-format_pvesm_add() {
-    print_storage_options "$1" | awk -v id="$1" -v node="$node" '
-        { command = NR == 1 ? "pvesm add " $2 " " id : command " --" $1 " " $2 }
-        END { print command " --nodes " node }'
+# forget_installer_storages: deletes the record after a failed join, unless that has cost the node its storages.
+forget_installer_storages() {
+    if [ -n "$(read_present_storages)" ]; then rm -f "$state_dir/join-storages"; fi
+}
+
+# keep_installer_storages: gives the recorded storages to this node again, and deletes the record.
+keep_installer_storages() {
+    for kept_storage in $(list_undescribed_storages | awk '$3 == "kept" { print $1 "=" $2 }'); do
+        keep_installer_storage "${kept_storage%%=*}" "${kept_storage#*=}" ||
+            stop "the node has joined, but its storage ${kept_storage%%=*} cannot be added to the cluster" \
+                "Fix the cause, then run apply here again. If this node no longer needs the storage, first run: rm $state_dir/join-storages" "${run_output:-}"
+    done
+    require_answers
+    rm -f "$state_dir/join-storages"
+}
+
+# keep_installer_storage ID LOCATION: ensures that this node has a storage there. It prefers an equal storage of any ID,
+# because two storages on one pool would each list the other's volumes. The nodes of a described one stay as they are.
+keep_installer_storage() {
+    equal_storages=$(read_present_storages | list_storage_locations |
+        awk -v location="$2" '$2 == location { printf "%s ", $1 }')
+    cluster_storages=$(read_storages)
+    extended_storage='' new_storage_id=$1
+    while read -r cluster_storage _ _ _ cluster_storage_nodes; do
+        # The cluster may use this ID for another pool.
+        if [ "$cluster_storage" = "$1" ]; then new_storage_id=$1-$node; fi
+        is_word "$cluster_storage" "$equal_storages" || continue
+        case ,$cluster_storage_nodes, in ,-, | *",$node,"*) return 0 ;; esac
+        if is_word "$cluster_storage" "$described_storages"; then continue; fi
+        if [ -z "$extended_storage" ] || [ "$cluster_storage" = "$1" ]; then
+            extended_storage=$cluster_storage extended_nodes=$cluster_storage_nodes,$node
+        fi
+    done <<END
+$cluster_storages
+END
+    if [ -n "$extended_storage" ]; then
+        run pvesm pvesm set "$extended_storage" --nodes "$extended_nodes"
+    else
+        with_storage_definition "$1" "$new_storage_id" run pvesm
+    fi
 }
 
 # ---------------------------------------------------------------------------
@@ -2416,7 +2584,7 @@ format_pvesm_add() {
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining b93e6897ae0cb96c0844f7e2f1cb8ec226077e4840fd8c8c8edbede0cb60f862
+# CHAPTER joining 254ffc760b8c095462a5d7fb3f3e8d92ed5a6bdfe5bcfaec82077f33b7659d63
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -2432,7 +2600,6 @@ want_joined() {
     elif is_member; then
         same "this node is in cluster $cluster"
     else
-        if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" "cluster $cluster" \
             "run pvecm add $join_address $* (irreversible)" '' join_cluster "$@"
         predict_membership join
@@ -2692,19 +2859,27 @@ member_state_matches() {
     printf '%s\n' "$member_said" 2>/dev/null | grep -q -w -e "$1"
 }
 
-# want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
+# want_join_finished: completes this node's join. While it holds the lock, no other node can join.
 want_join_finished() {
     if [ "$phase" = need ]; then return 0; fi
-    if [ "$new_membership" = join ] || holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; then
-        differs --fault 'join.unfinished' 'the join of this node is unfinished, which blocks other joins; to fix: run apply' \
+    if [ "$new_membership" = join ] || holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ] ||
+        [ -e "$state_dir/join-storages" ]; then
+        if [ "$call" != verify ]; then
+            warn_of_undescribed_keys
+            explain_installer_storages
+        fi
+        differs --fault 'join.unfinished' 'the join of this node is unfinished, which may block other joins; to fix: run apply' \
             'cleanup after the join' 'run pvecm updatecerts' '' finish_join
     fi
 }
 
-# describe_finish_join: describes the end of a join, for a plan.
+# describe_finish_join: describes the end of a join, for a plan. The keys are compared, so a plan that leaves one out is
+# stale for a login that would have to keep it.
 describe_finish_join() {
     printf '%s\n' "cluster $cluster" 'run pvecm updatecerts' 'run systemctl try-restart pveproxy'
-    printf 'info %s\n' 'Root'\''s earlier authorized keys are added to the cluster'\''s, except revoked ones, and the join lock is removed.'
+    describe_kept_storages
+    printf 'info %s\n' 'Root'\''s described keys and the key of this login are added to the cluster'\''s, except revoked ones, and the join lock is removed.'
+    name_earlier_keys possible | sed 's/^/+/'
 }
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
@@ -3314,7 +3489,7 @@ join_cluster() {
     judge_member || stop "$wrong" "$wrong_do" "${login_error:-}"
     stop_for_unsafe_links
     judge_member_logins || stop "$wrong" "$wrong_do" "$login_error"
-    warn_of_storage_changes
+    warn_of_foreign_storages
     lock_join
     add_node ask_member "$@"
 }
@@ -3392,6 +3567,7 @@ unlock_join() {
 add_node() {
     join_ask=$1
     shift
+    record_installer_storages
     # A join replaces the keys in /etc/pve with the cluster's. While /etc/pve is unmounted, sshd finds a copy of them
     # under its second default name, authorized_keys2.
     keys=/root/.ssh/authorized_keys
@@ -3414,6 +3590,7 @@ add_node() {
         return 0
     fi
     if [ -s "$keys" ]; then remove_key_backup; fi
+    forget_installer_storages
     # Query the member again: a partial join may have left a state that needs its own advice.
     "$join_ask"
     if judge_member; then
@@ -3422,7 +3599,8 @@ add_node() {
     stop "$wrong" "$wrong_do" "${login_error:-}"
 }
 
-# finish_join: makes Proxmox VE merge authorized_keys.org into the cluster's keys, and releases the join lock.
+# finish_join: makes Proxmox VE merge authorized_keys.org into the cluster's keys, and releases the join lock. The
+# storages come last, so that a failure of theirs blocks no other join.
 finish_join() {
     if [ -e /root/.ssh/authorized_keys.pvegen ]; then offer_earlier_keys || return 1; fi
     run pvecm pvecm updatecerts && run pveproxy systemctl try-restart pveproxy || return 1
@@ -3430,22 +3608,8 @@ finish_join() {
     if [ "$(cat /etc/pve/priv/pvegen-join/node 2>/dev/null)" = "$node" ]; then
         rm -r /etc/pve/priv/pvegen-join
     fi
-    if holds_join_lock; then run pvesh pvesh delete /access/groups/pvegen-join; fi
-}
-
-# offer_earlier_keys: writes this node's earlier keys to authorized_keys.org, except those that the cluster has revoked.
-offer_earlier_keys() {
-    # Without pmxcfs, the list only seems to be missing.
-    pmxcfs_is_up && cluster_removals=$(read_removed_access /etc/pve/pvegen-removals) && pmxcfs_is_up || return 1
-    earlier_keys=$(read_authorized_keys </root/.ssh/authorized_keys.pvegen) || return 1
-    revoked_keys=$(printf '%s\n' "$cluster_removals" "$earlier_keys" |
-        awk '$2 == "root-keys" { is_revoked[$3] } $1 in is_revoked { print $1, $2 }') || return 1
-    revoked_lines=$(printf '%s' "$revoked_keys" | awk '{ print $2 "d" }') || return 1
-    kept_keys=$(sed -e "$revoked_lines" /root/.ssh/authorized_keys.pvegen) || return 1
-    (umask 077 && printf '%s\n' "$kept_keys" >/root/.ssh/authorized_keys.org) || return 1
-    if [ -z "$revoked_keys" ]; then return 0; fi
-    revoked_names=$(printf '%s\n' "$revoked_keys" | awk '{ printf "%sroot-key/%s", (NR > 1 ? ", " : ""), $1 }')
-    note_warning "The cluster has revoked these keys, so they can no longer log in to this node: $revoked_names"
+    if holds_join_lock; then run pvesh pvesh delete /access/groups/pvegen-join || return 1; fi
+    keep_installer_storages
 }
 
 # remove_key_backup: removes the copy of root's authorized keys that sshd used during the join.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating fadf9083f0462b6dedb9910169a07a52c9b9c7ed8ee931aee0cb6ec210f5046c
+# CHAPTER creating eed77c83f472284003de7f4eef162eed4d72f5d35853d06dab7027b11acf4cb4
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -9,8 +9,8 @@ want_cluster() {
     elif is_member; then
         same "this node is in cluster $cluster"
     else
-        if is_making_plan && [ -n "${silent_nodes:-}" ]; then
-            note_warning "These nodes do not answer: $silent_nodes. If $node was a member of cluster $cluster and has been reinstalled, do not apply this plan: it creates a second cluster, and two clusters can never be merged. Check on those nodes: pvecm status"
+        if is_making_plan && [ -n "${unchecked_nodes:-}" ]; then
+            note_warning "These nodes accept no login from $node: $unchecked_nodes. If $node was a member of cluster $cluster and has been reinstalled, do not apply this plan: it creates a second cluster, and two clusters can never be merged. Check on those nodes: pvecm status"
         fi
         differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" \
             "cluster $cluster" "run pvecm create $* (irreversible)" '' create_cluster "$@"
@@ -33,10 +33,11 @@ must_ask_others() {
     [ -z "$new_cluster" ] && [ -z "${PVEGEN_NO_MEMBERS:-}" ] && ! is_member
 }
 
-# need_no_cluster_elsewhere: stops if another node answers, and is not known to be outside the cluster. $silent_nodes
-# lists those that do not answer. It runs with the requirements, and again on the new network.
+# need_no_cluster_elsewhere: stops if another node has the cluster, or shows signs of it. $unchecked_nodes lists those
+# that accept no login, and $silent_nodes those of them that do not answer at all. It runs with the requirements, and
+# again on the new network.
 need_no_cluster_elsewhere() {
-    silent_nodes=''
+    silent_nodes='' unchecked_nodes=''
     must_ask_others || return 0
     # Query them in parallel, because a node that is down takes until the timeout.
     other_states=$(
@@ -47,17 +48,28 @@ need_no_cluster_elsewhere() {
     )
     found_members=$(list_nodes_in_state member)
     used_nodes=$(list_nodes_in_state used)
+    suspect_nodes=$(list_nodes_in_state suspect)
     silent_nodes=$(list_nodes_in_state silent)
+    unchecked_nodes=$(list_nodes_in_state 'suspect idle silent')
     if [ -n "$found_members" ]; then
         stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If you do want a separate cluster: sh $again apply --new-cluster"
     elif [ -n "$used_nodes" ]; then
         stop "these nodes may already be in the cluster, because no fresh installation has their certificate: $used_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
+    elif [ -n "$suspect_nodes" ] && [ "$call" = apply ] && ! is_second_cluster_risk_accepted; then
+        stop "these nodes may already be in the cluster, because they accept no login, and their corosync port (UDP 5405) is open or filtered: $suspect_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
     fi
 }
 
-# list_nodes_in_state STATE: prints the nodes that have it in $other_states.
+# is_second_cluster_risk_accepted: returns whether the administrator has just approved a plan with that warning.
+is_second_cluster_risk_accepted() {
+    [ -n "${is_part_of_ask:-}${PVEGEN_ASKED:-}" ] && is_following_plan &&
+        grep -q -e '^warning create: ' "$plan_from"
+}
+
+# list_nodes_in_state 'STATE...': prints the nodes that have one of them in $other_states.
 list_nodes_in_state() {
-    printf '%s\n' "$other_states" | sed -n "s/^$1 //p" | sort | paste -s -d ' ' -
+    printf '%s\n' "$other_states" | awk -v states=" $1 " 'index(states, " " $1 " ") { print $2 }' |
+        sort | paste -s -d ' ' -
 }
 
 # pause_for_silent_nodes: names the risk before the cluster is created, unless a plan or pvegen has done that.
@@ -67,9 +79,11 @@ pause_for_silent_nodes() {
     if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
 }
 
-# get_remote_cluster_state ADDRESS: prints "member" or "outsider" if root can log in by key. Otherwise a node is an
-# "outsider" only if its web interface is that of a fresh installation. With any other certificate it is "used", and
-# without one it is "silent".
+# get_remote_cluster_state ADDRESS: prints "member" or "outsider" if root can log in by key. Nothing else proves either:
+#   used     it has a certificate that no fresh installation has
+#   suspect  it has a first certificate, and may run corosync
+#   idle     it looks like a fresh installation
+#   silent   it shows no certificate
 get_remote_cluster_state() {
     if ssh_answer=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
         load_corosync_conf <<END
@@ -81,25 +95,48 @@ END
     web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
     case $web_answer in
         *'BEGIN CERTIFICATE'*)
-            if is_first_certificate "$web_answer"; then echo outsider; else echo used; fi
+            if ! is_first_certificate "$web_answer"; then
+                echo used
+            elif refuses_corosync_datagram "$1"; then
+                echo idle
+            else
+                echo suspect
+            fi
             ;;
         *'Connection refused'*)
             # That is expected only where new nodes, such as this one, run no pveproxy. Elsewhere it may hide a member.
             look_at_unit pveproxy
-            if [ "$unit_active" = active ]; then echo silent; else echo outsider; fi
+            if [ "$unit_active" = active ]; then echo silent; else echo idle; fi
             ;;
         *) echo silent ;;
     esac
 }
 
 # is_first_certificate TEXT: returns whether the text has the first certificate of a Proxmox VE CA. A node that has
-# joined a cluster has a later one (gen_pve_ssl_cert in PVE::Cluster::Setup).
+# joined a cluster has a later one (gen_pve_ssl_cert in PVE::Cluster::Setup), but the node that has created it keeps
+# the first (create in PVE::API2::ClusterConfig).
 is_first_certificate() {
     certificate_facts=$(printf '%s\n' "$1" | openssl x509 -noout -issuer -serial)
     case $certificate_facts in
         issuer=*'PVE Cluster Manager CA'*"${line_break}serial=01") return 0 ;;
         *) return 1 ;;
     esac
+}
+
+# refuses_corosync_datagram ADDRESS: returns whether the node reports that nothing listens on UDP port 5405. corosync
+# ignores an empty datagram. It is repeated, because Linux limits the rate of such reports (icmp_ratelimit).
+refuses_corosync_datagram() {
+    # shellcheck disable=SC2016 # for perl
+    perl -MSocket=:DEFAULT,getaddrinfo -e '
+        my ($error, $peer) = getaddrinfo($ARGV[0], 5405, { socktype => SOCK_DGRAM });
+        my $socket;
+        exit 1 if $error || !socket($socket, $peer->{family}, SOCK_DGRAM, 0) || !connect($socket, $peer->{addr});
+        for my $round (0 .. 29) {
+            exit 0 if $round % 10 == 0 && !defined(send($socket, "", 0)) && $!{ECONNREFUSED};
+            select(undef, undef, undef, 0.1);
+            exit 0 if !defined(recv($socket, my $answer, 1, MSG_DONTWAIT)) && $!{ECONNREFUSED};
+        }
+        exit 1' "$1"
 }
 
 # describe_create_cluster NAME [OPTION...]: describes the creation of the cluster, for a plan.

@@ -9,7 +9,7 @@
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   ceph-fsid FSID|none                             the cluster's Ceph; missing if that is not known
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining b93e6897ae0cb96c0844f7e2f1cb8ec226077e4840fd8c8c8edbede0cb60f862
+# CHAPTER joining 254ffc760b8c095462a5d7fb3f3e8d92ed5a6bdfe5bcfaec82077f33b7659d63
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -25,7 +25,6 @@ want_joined() {
     elif is_member; then
         same "this node is in cluster $cluster"
     else
-        if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" "cluster $cluster" \
             "run pvecm add $join_address $* (irreversible)" '' join_cluster "$@"
         predict_membership join
@@ -285,19 +284,27 @@ member_state_matches() {
     printf '%s\n' "$member_said" 2>/dev/null | grep -q -w -e "$1"
 }
 
-# want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
+# want_join_finished: completes this node's join. While it holds the lock, no other node can join.
 want_join_finished() {
     if [ "$phase" = need ]; then return 0; fi
-    if [ "$new_membership" = join ] || holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; then
-        differs --fault 'join.unfinished' 'the join of this node is unfinished, which blocks other joins; to fix: run apply' \
+    if [ "$new_membership" = join ] || holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ] ||
+        [ -e "$state_dir/join-storages" ]; then
+        if [ "$call" != verify ]; then
+            warn_of_undescribed_keys
+            explain_installer_storages
+        fi
+        differs --fault 'join.unfinished' 'the join of this node is unfinished, which may block other joins; to fix: run apply' \
             'cleanup after the join' 'run pvecm updatecerts' '' finish_join
     fi
 }
 
-# describe_finish_join: describes the end of a join, for a plan.
+# describe_finish_join: describes the end of a join, for a plan. The keys are compared, so a plan that leaves one out is
+# stale for a login that would have to keep it.
 describe_finish_join() {
     printf '%s\n' "cluster $cluster" 'run pvecm updatecerts' 'run systemctl try-restart pveproxy'
-    printf 'info %s\n' 'Root'\''s earlier authorized keys are added to the cluster'\''s, except revoked ones, and the join lock is removed.'
+    describe_kept_storages
+    printf 'info %s\n' 'Root'\''s described keys and the key of this login are added to the cluster'\''s, except revoked ones, and the join lock is removed.'
+    name_earlier_keys possible | sed 's/^/+/'
 }
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
@@ -907,7 +914,7 @@ join_cluster() {
     judge_member || stop "$wrong" "$wrong_do" "${login_error:-}"
     stop_for_unsafe_links
     judge_member_logins || stop "$wrong" "$wrong_do" "$login_error"
-    warn_of_storage_changes
+    warn_of_foreign_storages
     lock_join
     add_node ask_member "$@"
 }
@@ -985,6 +992,7 @@ unlock_join() {
 add_node() {
     join_ask=$1
     shift
+    record_installer_storages
     # A join replaces the keys in /etc/pve with the cluster's. While /etc/pve is unmounted, sshd finds a copy of them
     # under its second default name, authorized_keys2.
     keys=/root/.ssh/authorized_keys
@@ -1007,6 +1015,7 @@ add_node() {
         return 0
     fi
     if [ -s "$keys" ]; then remove_key_backup; fi
+    forget_installer_storages
     # Query the member again: a partial join may have left a state that needs its own advice.
     "$join_ask"
     if judge_member; then
@@ -1015,7 +1024,8 @@ add_node() {
     stop "$wrong" "$wrong_do" "${login_error:-}"
 }
 
-# finish_join: makes Proxmox VE merge authorized_keys.org into the cluster's keys, and releases the join lock.
+# finish_join: makes Proxmox VE merge authorized_keys.org into the cluster's keys, and releases the join lock. The
+# storages come last, so that a failure of theirs blocks no other join.
 finish_join() {
     if [ -e /root/.ssh/authorized_keys.pvegen ]; then offer_earlier_keys || return 1; fi
     run pvecm pvecm updatecerts && run pveproxy systemctl try-restart pveproxy || return 1
@@ -1023,22 +1033,8 @@ finish_join() {
     if [ "$(cat /etc/pve/priv/pvegen-join/node 2>/dev/null)" = "$node" ]; then
         rm -r /etc/pve/priv/pvegen-join
     fi
-    if holds_join_lock; then run pvesh pvesh delete /access/groups/pvegen-join; fi
-}
-
-# offer_earlier_keys: writes this node's earlier keys to authorized_keys.org, except those that the cluster has revoked.
-offer_earlier_keys() {
-    # Without pmxcfs, the list only seems to be missing.
-    pmxcfs_is_up && cluster_removals=$(read_removed_access /etc/pve/pvegen-removals) && pmxcfs_is_up || return 1
-    earlier_keys=$(read_authorized_keys </root/.ssh/authorized_keys.pvegen) || return 1
-    revoked_keys=$(printf '%s\n' "$cluster_removals" "$earlier_keys" |
-        awk '$2 == "root-keys" { is_revoked[$3] } $1 in is_revoked { print $1, $2 }') || return 1
-    revoked_lines=$(printf '%s' "$revoked_keys" | awk '{ print $2 "d" }') || return 1
-    kept_keys=$(sed -e "$revoked_lines" /root/.ssh/authorized_keys.pvegen) || return 1
-    (umask 077 && printf '%s\n' "$kept_keys" >/root/.ssh/authorized_keys.org) || return 1
-    if [ -z "$revoked_keys" ]; then return 0; fi
-    revoked_names=$(printf '%s\n' "$revoked_keys" | awk '{ printf "%sroot-key/%s", (NR > 1 ? ", " : ""), $1 }')
-    note_warning "The cluster has revoked these keys, so they can no longer log in to this node: $revoked_names"
+    if holds_join_lock; then run pvesh pvesh delete /access/groups/pvegen-join || return 1; fi
+    keep_installer_storages
 }
 
 # remove_key_backup: removes the copy of root's authorized keys that sshd used during the join.

@@ -200,6 +200,11 @@ step_join() {
     need_rsa_host_key
     # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address='192.168.10.12' own_links='0 1'
+    # The join keeps these root keys, this node's own, and that of the running login.
+    join_described_keys=''
+    # It keeps the installer's storage, unless the description has it or excludes it.
+    described_storages='' described_locations=''
+    unwanted_storages=''
     # Unless this node is already a member, runs "pvecm add 192.168.10.11" with these options. Irreversible.
     # Refuses before any change if the local /etc/pve holds guests or settings.
     # pvecm restarts corosync, pve-cluster, pvedaemon and pveproxy, and writes /etc/corosync/authkey and
@@ -212,6 +217,7 @@ step_join() {
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
     # After the join: merges root's keys through /root/.ssh/authorized_keys.org by running "pvecm updatecerts", runs
     # "systemctl try-restart pveproxy", and removes the lock, authorized_keys.pvegen and authorized_keys2.
+    # "pvesm add" or "pvesm set" keeps the installer's storage, unless the cluster has it for this node.
     want_join_finished
     want_links '0=192.168.10.12 1=192.168.20.12' # checks that corosync.conf has these links for this node
     expect_links # reports each corosync link that is down

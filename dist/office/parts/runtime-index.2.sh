@@ -14,7 +14,8 @@
 #   ha-health                     Whether HA can recover its guests
 #   health                        The disks below the system and the enabled storages, whether or not they are described
 #   job-failures                  Failed backup and replication jobs
-#   join-storages                 The storages of a joining node
+#   join-keys            changes  The root keys of a joining node
+#   join-storages        changes  The storages of a joining node
 #   joining              changes  Joining a cluster through one of its members
 #   jumbo-frames                  Jumbo frames between the members
 #   links                         Corosync links

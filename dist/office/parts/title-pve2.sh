@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d105f4e0d64dc756c6f431b46af65d3174aceb43cb2a622f396742296d20c3b6'
+digest='e9a12da3ff0d251ae9f2dab635b665ee3b9de6adcd316f9b41aa35774031af85'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -21,7 +21,10 @@ def test_a_cluster_is_created_only_if_no_other_node_has_it(shell: ShellRunner) -
     setup = succeeding("before_pvecm", "pmxcfs_is_up") + printing("get_remote_cluster_state", "outsider")
     setup += f"run_output=''; run_pvecm() {{ trace run_pvecm; {MEMBER} }}"
     exists, used, silent = (printing("get_remote_cluster_state", state) for state in ("member", "used", "silent"))
+    suspect, idle = (printing("get_remote_cluster_state", state) for state in ("suspect", "idle"))
+    warned_plan = "plan_from=plan; echo 'warning create: risk' >plan; require_planned() { :; }; allows_commands=yes\n"
     planning = "phase=need call=check is_planning=yes"
+    planned = f"{planning}; want_cluster small; phase=want; differs() {{ :; }}; predict_membership() {{ :; }}"
     table = {
         "": Outcome(0, "run_pvecm"),
         MEMBER: Outcome(),
@@ -38,26 +41,34 @@ def test_a_cluster_is_created_only_if_no_other_node_has_it(shell: ShellRunner) -
         f"{used}PVEGEN_NO_MEMBERS=yes": Outcome(0, "run_pvecm"),
         silent: Outcome(0, "run_pvecm", "create.silent"),
         f"{silent}phase=need": Outcome(),
-        f"{silent}{planning}; want_cluster small; phase=want; differs() {{ :; }}; predict_membership() {{ :; }}": Outcome(
-            0, "", "create.unknown"
-        ),
+        **{state + planned: Outcome(0, "", "create.unknown") for state in (silent, suspect, idle)},
+        planned: Outcome(),
+        idle: Outcome(0, "run_pvecm"),
+        suspect: Outcome(1, "", "create.may_run"),
+        f"{suspect}phase=need": Outcome(78, "", "create.may_run"),
+        f"{suspect}new_cluster=yes": Outcome(0, "run_pvecm"),
+        f"{suspect}{warned_plan}": Outcome(1, "", "create.may_run"),
+        f"{suspect}{warned_plan}is_part_of_ask=yes": Outcome(0, "run_pvecm"),
+        f"{suspect}{warned_plan}PVEGEN_ASKED=yes": Outcome(0, "run_pvecm"),
+        f"{suspect}{warned_plan}is_part_of_ask=yes; : >plan": Outcome(1, "", "create.may_run"),
         f"{silent}PVEGEN_RUN=1": Outcome(0, "run_pvecm"),
         failing("run_pvecm"): Outcome(1, "", "create.failed"),
     }
     assert_node_outcomes(shell, "want_cluster small", table, setup=setup)
 
 
-def test_a_node_is_outside_the_cluster_only_if_its_login_or_a_fresh_certificate_shows_it(shell: ShellRunner) -> None:
+def test_a_node_is_outside_the_cluster_only_if_a_login_shows_it(shell: ShellRunner) -> None:
     shell.mock(
         "openssl",
         'case $1 in s_client) echo "$web" ;; *) cat >/dev/null; printf "issuer=%s\\nserial=%s\\n" "$issuer" "$serial" ;; esac',
     )
     setup = "export web='-----BEGIN CERTIFICATE-----' issuer='O = PVE Cluster Manager CA' serial=01\n"
-    setup += "unit_active=active\n" + succeeding("look_at_unit") + failing("ssh_to")
+    setup += "unit_active=active\n" + succeeding("look_at_unit", "refuses_corosync_datagram") + failing("ssh_to")
     states = {
         printing("ssh_to", "cluster_name: small"): "member",
         printing("ssh_to", "cluster_name: other"): "outsider",
-        "": "outsider",
+        "": "idle",
+        failing("refuses_corosync_datagram"): "suspect",
         "serial=02": "used",
         "serial=0100": "used",
         "serial=''": "used",
@@ -65,7 +76,7 @@ def test_a_node_is_outside_the_cluster_only_if_its_login_or_a_fresh_certificate_
         "web=''": "silent",
         "web='No route to host'": "silent",
         "web='Connection refused'": "silent",
-        "web='Connection refused' unit_active=inactive": "outsider",
+        "web='Connection refused' unit_active=inactive": "idle",
     }
     table = {situation: Outcome(0, "", f"{state}\n") for situation, state in states.items()}
     assert_node_outcomes(shell, "get_remote_cluster_state 10.0.0.2", table, setup=setup)
