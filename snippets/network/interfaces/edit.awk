@@ -24,6 +24,7 @@ function edit_file() {
     choose_heirs()
     note_old_mtus()
     move_addresses()
+    join_heir_stanzas()
     ensure_stanzas()
     release_bond_members()
     ensure_loopback()

@@ -59,8 +59,8 @@ CASES = {
     "the address goes to a NIC that has a stanza without one": InterfacesCase(
         'nic = "eth0"\naddress_on = "nic"\n[[node.route]]\nto = "10.8.0.0/16"\nvia = "10.0.0.2"\n',
         f"{LO}\niface eth0 inet manual\n\n{BRIDGE.format('eth0').replace('/24', '/16')}",
-        # Classic ifupdown rejects a static stanza without an address, and runs stanzas in order.
-        has=("iface eth0 inet manual", "iface eth0 inet static\n\tpost-up ip route replace 10.8.0.0/16 via 10.0.0.2 dev eth0"),
+        has=("iface eth0 inet static\n\tpost-up ip route replace 10.8.0.0/16 via 10.0.0.2 dev eth0",),
+        has_not=("iface eth0 inet manual",),
     ),
     "its primary goes on": InterfacesCase(
         BOND + 'mode = "active-backup"\n',
@@ -299,7 +299,15 @@ CASES = {
     ),
     "an empty bridge below the NIC's stanza": InterfacesCase(
         'nic = "eno1"\n', f"{LO}\n{STATIC.format('eno1')}\nauto vmbr0\niface vmbr0 inet manual\n\tbridge_ports none\n\tbridge_fd 0\n",
-        has=("iface vmbr0 inet static\n\tbridge-ports eno1",), has_not=("\tbridge_ports none",),
+        has=("\tgateway 10.0.0.1\n\tbridge-ports eno1\n\tbridge_fd 0",), has_not=("\tbridge_ports none", "iface vmbr0 inet manual"),
+    ),
+    "two NICs swap their roles": InterfacesCase(
+        'nic = "eno1"\n[[node.interface]]\nname = "eth2"\naddress = "10.9.0.1/24"\n[[node.bridge]]\nname = "vmbr1"\nport = "eth1"\n',
+        f"{LO}\n{BRIDGE.format('eno1')}\nauto eth1\niface eth1 inet static\n\taddress 10.9.0.1/24\n\tmtu 1400\n\n"
+        "auto eth2\niface eth2 inet manual\n\tpre-up ethtool -K eth2 tso off\n#Slot 2\n\n"
+        "# Guests\nauto vmbr1\niface vmbr1 inet manual\n\tbridge-ports eth2\n",
+        has=("auto eth2\niface eth2 inet static", "\taddress 10.9.0.1/24\n\tpre-up ethtool -K eth2 tso off\n#Slot 2\n\n# Guests"),
+        has_not=("iface eth2 inet manual",),
     ),
     "new ports take the frames of their bridge": InterfacesCase(
         BOND, f"{LO}\niface eno1 inet manual\n\tmtu 9000\n\n{BRIDGE.format('eno1')}\tmtu 9000\n",
