@@ -1,3 +1,16 @@
+# omit_undescribed_notes <FACTS: hides the notes of the node and of the datacenter, unless a node script has applied
+# them. People keep logins there, in forms that no pattern recognizes.
+omit_undescribed_notes() {
+    # shellcheck disable=SC2012 # these names have no special characters
+    latest_index=$(ls -t /var/lib/pvegen/*/index 2>/dev/null | head -n 1)
+    undescribed_notes=''
+    grep -q -s -e '^node-options description ' "${latest_index%/index}/entries" || undescribed_notes=node-option
+    grep -q -s -x -e 'key options description' /etc/pve/pvegen-described || undescribed_notes="$undescribed_notes option"
+    awk -v undescribed=" $undescribed_notes " '
+        $2 !~ /^description:?$/ || !index(undescribed, " " $1 " ") { print; next }
+        !is_printed[$1]++ { print $1, $2, "<hidden>" }'
+}
+
 # withhold_passwords <FACTS: replaces each note or comment in which pvegen would recognize a password. The replacement
 # looks like a password too, so "pvegen import" and "pvegen pull" leave that text alone.
 # The first line of $password_patterns matches the values that are no password. Each other line is a way to write one:

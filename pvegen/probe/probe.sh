@@ -5,8 +5,8 @@
 #
 # The script changes nothing. Its output is plain text that you can review before you pass
 # it on. It has the values of options only if they are known to be harmless (see $harmless_options
-# below), and "<hidden>" for all others. Names count as harmless, and so do notes and comments
-# without a recognizable password.
+# below), and "<hidden>" for all others. Names count as harmless, and so do comments without a
+# recognizable password. The notes of the node and of the datacenter are hidden unless pvegen has set them.
 
 # fact WORD...: prints one fact. Control characters are removed, because a file may contain anything.
 fact() {
@@ -425,7 +425,7 @@ main() {
         {{ table_calls }}
         print_failed_queries
         # The line count lets the importer notice that a mail program has wrapped long lines.
-    } | awk 'NF { print; lines++ } END { print "lines", lines }' | withhold_passwords || return
+    } | omit_undescribed_notes | awk 'NF { print; lines++ } END { print "lines", lines }' | withhold_passwords || return
     echo end
 }
 

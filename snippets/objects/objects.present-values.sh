@@ -15,7 +15,13 @@ awk_present_values={{ awk("objects/present_values") }}
 # as shown may appear in output, a log or a plan.
 list_present_values() {
     set_object_file "$1"
-    cluster_values "$1" | declared=$harmless_options awk -v File="$object_file" "$awk_harmless$awk_present_values"
+    cluster_values "$1" | declared=$harmless_options awk -v File="$object_file" "$awk_harmless$awk_present_values" |
+        hide_undescribed_notes "$1"
+}
+
+# hide_undescribed_notes OBJECT <VALUES: hides the datacenter's notes, which may contain logins, until we have set them.
+hide_undescribed_notes() {
+    if [ "$1" = options ] && ! is_key_recorded description; then sed 's/^shown description /hidden description /'; else cat; fi
 }
 
 # set_object_file OBJECT: sets $object_file to the file in /etc/pve whose declarations apply to the object.

@@ -23,6 +23,7 @@ sys.path.append(str(TESTS / "mocks" / "pve" / "usr" / "lib" / "standin"))
 FUNCTIONS = (
     "list_cron_jobs", "cluster_values", "value_of", "thing_is", "has_assigned_role", "read_assigned_roles", "is_word", "claim_job_line",
     "list_present_values", "list_default_values", "print_object_values", "set_object_file", "is_making_plan",
+    "hide_undescribed_notes",
 )  # fmt: skip
 
 
@@ -68,6 +69,7 @@ def extract_functions(text: str) -> str:
         )
     )
     functions = "".join(one[0] for one in found if one)
+    functions += "is_key_recorded() {\n    true\n}\n"  # as after a first apply
     return old + declared + (link_library(functions) + functions).replace("/etc/pve", "$folder")
 
 

@@ -78,6 +78,9 @@ def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:
     datacenter = ImportedTable({}, [])
     for line in lines:
         name, _, text = map(str.strip, line.partition(":"))
+        if (name, text) == ("description", HIDDEN):
+            datacenter.left.append(import_message("notes_omitted"))
+            continue
         if not is_harmless("datacenter.cfg", name, text):
             datacenter.left.append(import_message("hidden", option=name.partition(" ")[0]))
             continue

@@ -13,7 +13,7 @@ from pvegen.messages.catalogue import format_message
 from pvegen.probe.facts import Facts
 from pvegen.probe.sections import parse_config_sections
 from pvegen.pve.datacenter import DAYS
-from pvegen.pve.harmless import is_harmless
+from pvegen.pve.harmless import HIDDEN, is_harmless
 from pvegen.pve.storage import list_unstorable_retention
 from pvegen.tables.jobs.probe import import_backup_jobs, import_datacenter_options, split_calendar_event
 from pvegen.tables.pull_rules import PullRules, Reading, Values
@@ -54,7 +54,9 @@ class JobRules(PullRules):
         reading.hidden_options["datacenter"] = set()
         for line in facts.lines["option"]:
             name, _, text = line.partition(": ")
-            if not is_harmless("datacenter.cfg", name, text):
+            # The probe hides all notes that no script has applied. They matter only to a description with notes.
+            lacks_notes = text == HIDDEN and view.description.datacenter.description is not None
+            if lacks_notes or not is_harmless("datacenter.cfg", name, text):
                 reading.hidden_options["datacenter"].add(name)
 
     def respell(self, values: Values, described: Values) -> Values:

@@ -16,7 +16,7 @@ from lab.offboarding import Administrator
 pytestmark = [pytest.mark.lab, pytest.mark.real]
 
 TABLES = (
-    DIALOG_TABLES
+    DIALOG_TABLES.replace("[datacenter]\n", '[datacenter]\ndescription = "Site A"\n')
     + """
 [[group]]
 name = "ops"
@@ -100,7 +100,7 @@ REQUESTS = {
         *('+source = "10.0.9.9"', '+comment = "scanner"'),
     ],
     "pvesh set /cluster/options --description '- Rack 4  \n\n  Call: ops'": [
-        *('+description = """', "+- Rack 4  ", '+  Call: ops"""'),
+        *('-description = "Site A"', '+description = """', "+- Rack 4  ", '+  Call: ops"""'),
     ],
     r"pvesh set /cluster/backup/dialogs --storage dialogs --notes-template '{{node}}\n{{vmid}}'": [
         r'+notes_template = "{{node}}\\n{{vmid}}"'

@@ -6,7 +6,7 @@ import pytest
 from sandbox import Sandbox
 
 from scripts import support
-from scripts.plan_support import apply_exactly, make_plan
+from scripts.plan_support import PLAN, apply_exactly, make_plan
 
 pytestmark = pytest.mark.sandbox
 
@@ -30,13 +30,15 @@ def test_options_are_set_and_undone_without_disturbing_others() -> None:
         box.put(CONFIG, BEFORE)
         box.put(support.PLACE, support.build(TEXT + OPTIONS)["pve1"])
         assert len(support.run(box, "verify", *ONLY).expect(1).failures) == 3
-        assert "\n+description=- Süd: 4%0A%0A100%41\n" in make_plan(box, *ONLY)
+        assert "\n-description=(hidden)\n+description=- Süd: 4%0A%0A100%41\n" in make_plan(box, *ONLY)
         apply_exactly(box, *ONLY)
         assert box.read(CONFIG) == AFTER
         assert support.run(box, "check", *ONLY).expect(0).changes == 0
 
         box.put(support.PLACE, support.build(f"{TEXT}startall_onboot_delay = 0\n")["pve1"])
-        assert support.apply(box, *ONLY).expect(0).changes == 2
+        plan = make_plan(box, *ONLY)
+        undone = support.apply(box, *ONLY, "--plan", PLAN).expect(0)
+        assert undone.changes == 2 and "Old" not in plan + undone.stdout
         assert box.read(CONFIG) == BEFORE.replace(ACME, f"{ACME}startall-onboot-delay: 0\n")
         support.run(box, "rollback", *ONLY).expect(0)
         assert box.read(CONFIG) == BEFORE

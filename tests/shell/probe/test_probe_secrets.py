@@ -38,14 +38,15 @@ FILES = build_planted_files()
 COROSYNC = "totem {\n  cluster_name: mypve\n  key: PLANTEDtotem\n}\n"
 
 
-def run_probe(folder: Path, files: dict[str, str], awk: str = AWKS[0]) -> str:
+def run_probe(folder: Path, files: dict[str, str], awk: str = AWKS[0], last_filter: str = "withhold_passwords") -> str:
     """Return the facts about these files, which are in `folder` instead of /etc/pve."""
     for name, text in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
     script = build_probe_script().removesuffix("main\n").replace("/etc/pve", str(folder))
+    script = script.replace("/var/lib/pvegen", f"{folder}/stores")
     script += f'awk() {{ command {shlex.join(get_awk_command(awk))} "$@"; }}\n'
-    script += "{ print_cluster_objects; print_other_files; print_acme; print_node_options; } | withhold_passwords\n"
+    script += f"{{ print_cluster_objects; print_other_files; print_acme; print_node_options; }} | {last_filter}\n"
     script += "print_corosync_conf\n" if "corosync.conf" in files else ""
     done = subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=True)
     assert done.stderr == ""
@@ -219,3 +220,20 @@ def test_import_and_pull_leave_out_the_withheld_notes(tmp_path: Path) -> None:
     for name in ("user/ann@pve", "group/ops", "pool/web", "job/nightly", "firewall/alias/office"):
         assert "comment" in snapshot.reading.hidden_options[name]
     assert "description" in snapshot.reading.hidden_options["datacenter"]
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize("described", ["", "node", "datacenter"])
+def test_notes_leave_a_node_only_if_they_are_described(tmp_path: Path, described: str) -> None:
+    files = {"local/config": "#Rack 4\n#node login\n", "datacenter.cfg": "#Site A\n#datacenter login\nkeyboard: de\n"}
+    files["stores/lab/index"] = ""
+    files["stores/lab/entries"] = "node-options description \n" if described == "node" else ""
+    files["pvegen-described"] = "key options description\n" if described == "datacenter" else ""
+    facts = run_probe(tmp_path, files, last_filter="omit_undescribed_notes")
+    text = import_facts(tmp_path, facts)
+    for owner in ("node", "datacenter"):
+        assert (f"{owner} login" in facts) == (f"{owner} login" in text) == (owner == described)
+    assert text.count(import_message("notes_omitted")) == (1 if described else 2)
+    assert not make_snapshot([facts], make_view("")).reading.hidden_options["datacenter"]
+    snapshot = make_snapshot([facts], make_view('[datacenter]\ndescription = "Site A"'))
+    assert bool(snapshot.reading.hidden_options["datacenter"]) == (described != "datacenter")
