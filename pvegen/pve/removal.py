@@ -53,11 +53,14 @@ HOST_KINDS = {
 """The host tables that can be exclusive. They are no objects of Proxmox VE, and their own steps remove them."""
 
 UNDO_KINDS = (
+    RemovalKind(name="file", table="file", prefix="file/", file="", command="", form="PATH"),
+    RemovalKind(name="repository", table="packages", prefix="repository/", file="", command="", form="NAME"),
     RemovalKind(name="run", table="file", prefix="run/", file="", command="", form="PATH"),
     RemovalKind(name="acme-ca", table="acme", prefix="acme-ca/", file="", command="", form="NAME"),
     RemovalKind(name="time", table="time", prefix="time/", file="", command="", form="servers"),
+    RemovalKind(name="ssh", table="ssh", prefix="ssh/", file="", command="", form="root-login"),
 )
-"""The undos on a node that are removals: a deleted file's command, an ACME server's CA, and the time servers."""
+"""The undos on a node that `except` can decline, such as a deleted file's command, or an ACME server's CA."""
 
 MEMBERSHIP = RemovalKind(
     name="member",

@@ -32,8 +32,8 @@ report_line_finding() {
     actual={{ m("files.lines_found", numbers=v("$3"), key=v("$4")) }}
     case $2 in
         twins)
-            leave_to_people {{ fault("files.twin_lines", path=v("$1")) }} "$1" {{ m("files.twin_lines_todo") }} \
-                {{ m("files.twin_lines_do") }} false
+            if is_changing; then record_twins "$1" "${3%%,*}"; fi
+            report_twins "$1"
             ;;
         overridden)
             leave_to_people {{ fault("files.overridden_line", path=v("$1"), numbers=v("$3")) }} "$1" \
@@ -41,6 +41,36 @@ report_line_finding() {
             ;;
         *) if [ "$call" = check ]; then note_warning {{ m("files.line_order", path=v("$1"), numbers=v("$3")) }}; fi ;;
     esac
+}
+
+# record_twins PATH NUMBER: records the text of that line, and how many lines have it.
+record_twins() {
+    twin_text=$(sed -n "$2p" "$1")
+    record_entry "$1|twins-$(printf '%s' "$twin_text" | sha256sum | cut -c -12)" \
+        "$(find_identical_lines "$1" "$twin_text" | wc -w) $twin_text"
+}
+
+# report_twins PATH: reports twins as a manual task.
+report_twins() {
+    leave_to_people {{ fault("files.twin_lines", path=v("$1")) }} "$1" {{ m("files.undo_manually") }} \
+        {{ m("files.twin_lines_do", name=v("file$1")) }} false
+}
+
+# undo_twins_entry KEY DATA: returns whether the entry is for twins that are fewer now, or that the description keeps.
+# Other twins stay a task.
+undo_twins_entry() {
+    case $1 in *'|twins-'*) ;; *) return 1 ;; esac
+    if [ "$call" = rollback ] || is_path_excepted "${1%'|'*}"; then return 0; fi
+    twin_numbers=$(find_identical_lines "${1%'|'*}" "${2#* }") || stop_for_records
+    if [ "$(printf '%s\n' "$twin_numbers" | wc -w)" -lt "${2%% *}" ]; then return 0; fi
+    actual={{ m("files.twins_found", numbers=v("$twin_numbers")) }}
+    report_twins "${1%'|'*}"
+    return 1
+}
+
+# find_identical_lines PATH TEXT: prints the numbers of the lines with this text, as in "2, 4".
+find_identical_lines() {
+    text=$2 awk '$0 "" == ENVIRON["text"] "" { printf "%s%d", (count++ ? ", " : ""), NR }' "$(existing "$1")"
 }
 
 # hide_in_line_diff PATH FUNCTION <DIFF: filters the diff of the edit. It shows the lines that a description has given.
@@ -52,8 +82,10 @@ END
 
 # undo_other_lines KEPT-KEY...: restores the lines of each file that has no "PATH|lines" among these keys.
 undo_other_lines() {
+    undo_entries undo_twins_entry
     for edited_path in $(list_files_with_lines); do
-        if ! is_word "$edited_path|lines" "$*"; then undo_lines "$edited_path"; fi
+        if is_word "$edited_path|lines" "$*" || is_path_excepted "$edited_path"; then continue; fi
+        undo_lines "$edited_path"
     done
 }
 

@@ -37,7 +37,9 @@ list_future_apt_files() {
         for apt_file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
             case $apt_file in
                 # The step "repositories" removes those that it does not name.
-                */pvegen-repository-* | */pvegen-components.*) if comes_to repositories; then continue; fi ;;
+                */pvegen-repository-* | */pvegen-components.*)
+                    if comes_to repositories && ! is_repository_excepted "$apt_file"; then continue; fi
+                    ;;
                 # APT ignores such names (GetListOfFilesInDir).
                 *[!A-Za-z0-9_.:/-]*) continue ;;
                 *) ;;

@@ -64,7 +64,7 @@ def test_a_refusal_names_the_lines_and_overwrite_sets_them_anyway(box: Sandbox) 
 
 
 @pytest.mark.weekly
-def test_the_undo_leaves_identical_lines_as_a_task_and_never_returns_to_them(box: Sandbox) -> None:
+def test_the_undo_leaves_identical_lines_as_a_task_until_one_is_gone(box: Sandbox) -> None:
     box.put(PATH, "[one]\n")
     install(box, format_lines('on = "on = true"'))
     run(box, "apply").expect(0)
@@ -75,6 +75,11 @@ def test_the_undo_leaves_identical_lines_as_a_task_and_never_returns_to_them(box
     assert "\nmanual files: " in box.read("/root/plan")
     assert "line 2, 4" in run(box, "apply", "--plan", "/root/plan").expect(0).stdout
     assert box.read(PATH) == "[one]\non = true\n[two]\non = true\n"
+    assert run(box, "verify").expect(1).failure_ids == [f"files.twin_lines|path={PATH}"]
+    box.put(PATH, "[one]\n[two]\non = true\n")
+    run(box, "verify").expect(0)
+    run(box, "apply").expect(0)
+    assert box.read(PATH) == "[one]\n[two]\non = true\n"
     assert box.run(f"grep -r -l {PATH} {support.STATE}/*/entries; ls {support.STATE}/*/lines").stdout == ""
 
 

@@ -6,6 +6,7 @@ import shlex
 from pathlib import Path
 
 import pytest
+from helpers.outcome_tables import Outcome, assert_outcomes
 from helpers.shell_runner import ShellRunner
 
 
@@ -46,6 +47,27 @@ def test_a_command_may_name_a_file_that_has_an_original(tmp_path: Path, before: 
 
 @pytest.mark.parametrize(("command", "outcome"), [("cat", "requested"), ("cat /etc/site", "skipped")])
 def test_the_undo_requests_only_a_command_that_can_run(tmp_path: Path, command: str, outcome: str) -> None:
-    stubs = "is_undo_declined() { false; }; note_warning() { echo skipped; }; request_undo() { echo requested; false; }"
+    stubs = "leave_to_people() { echo skipped; }; request_undo() { echo requested; false; }"
     result = ShellRunner(tmp_path).run(f"call=apply; {stubs}; undo_file_command /etc/site '{command}'")
-    assert result.output == f"{outcome}\n"
+    assert (result.status, result.output) == (1, f"{outcome}\n")
+
+
+def test_a_skipped_command_stays_a_task_until_it_is_done_or_dismissed(tmp_path: Path) -> None:
+    setup = """
+        call=verify path=/etc/systemd/system/tunnel.service command='systemctl enable --now tunnel' state=inactive
+        systemctl() { :; }
+        require_unit_state() { unit_active=$state; }
+    """
+    link = "mkdir -p /etc/systemd/system/a.wants; ln -s $path /etc/systemd/system/a.wants"
+    task = Outcome(1, "", "files.command_skipped")
+    table = {
+        "": Outcome(),
+        "state=failed": Outcome(),
+        "state=active": task,
+        link: task,
+        "state=active call=check undone_units=tunnel": Outcome(),
+        "command='removed-program'": task,
+        "path=/etc/systemd/system/a.d/tunnel.service": task,
+        "state=active declined_undos='run*/tunnel.service'": Outcome(),
+    }
+    assert_outcomes(ShellRunner(tmp_path), 'undo_file_command "$path" "$command"', table, setup=setup)
