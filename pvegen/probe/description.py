@@ -15,7 +15,7 @@ from pvegen.messages.errors import UserError
 from pvegen.probe import import_message
 from pvegen.probe.cluster import import_cluster
 from pvegen.probe.facts import Facts
-from pvegen.probe.records import list_undo_warnings
+from pvegen.probe.records import list_undo_exceptions, list_undo_warnings
 from pvegen.probe.tables import import_tables, make_import_context
 from pvegen.probe.validation import format_error_reason
 from pvegen.targets import Targets
@@ -32,6 +32,7 @@ def format_description(
     nodes: Sequence[Facts], targets: Targets, *, with_network: bool = True, exclusive: bool = False
 ) -> ImportedDescription:
     """Returns the description of these nodes. Raises UserError with the cause if it would not build."""
+    _refuse_old_host_addresses(nodes)
     data, notes = import_cluster(nodes, targets, with_network=with_network, with_all_users=exclusive)
     if without_ipv4 := [table["name"] for table in data["node"] if "address" not in table]:
         raise UserError(import_message("no_ipv4", nodes=", ".join(without_ipv4)))
@@ -40,9 +41,25 @@ def format_description(
     data["cluster"]["commit_scripts"] = False
 
     view = _load_or_refuse(dump_commented_toml(data, notes), targets)
+    if exceptions := list_undo_exceptions(nodes, view):
+        exclusive_table = data.get("exclusive", {})
+        data["exclusive"] = exclusive_table | {"except": sorted(exceptions.union(exclusive_table.get("except", ())))}
+        notes.setdefault(("exclusive",), []).append(import_message("exclusive_files"))
     warnings = list_undo_warnings(nodes, view)
     notes[()] = warnings + notes[()]  # the comments at the top of the file
     return ImportedDescription(dump_commented_toml(data, notes), warnings)
+
+
+def _refuse_old_host_addresses(nodes: Sequence[Facts]) -> None:
+    """Raises UserError if /etc/hosts gives a node's own name only IPv4 addresses that the node does not have."""
+    problems = []
+    for facts in nodes:
+        own = list(dict.fromkeys(str(address.value.ip) for address in facts.addresses if address.value.version == 4))
+        listed = [address for address in facts.look_up_host(facts.node) if ":" not in address]
+        if own and listed and {facts.one.get("known-as"), *listed}.isdisjoint(own):
+            problems.append(import_message("old_host_address", node=facts.node, old=listed[0], own=", ".join(own)))
+    if problems:
+        raise UserError("\n".join(problems))
 
 
 def _load_or_refuse(text: str, targets: Targets) -> View:

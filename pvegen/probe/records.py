@@ -1,18 +1,21 @@
 """Supports `pvegen import` on nodes that pvegen has configured before.
 
 A node script keeps a record of each setting that it makes, such as an account or a file. A later script undoes each
-recorded setting that its description lacks. An import must therefore describe these settings, or warn about them.
+recorded setting that its description lacks. An import must therefore describe these settings, or list
+them in `except`. It warns about those that have no name there.
 
 A node's facts, the output of probe.sh, have one line "record KIND KEY [VALUE]" for each record, such as "record sysctl
 vm.swappiness 10".
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
+from pvegen.pve.removal_patterns import make_host_pattern
 from pvegen.tables import TABLES
 from pvegen.tables.declaration import load_declaration
 from pvegen.tables.entries import list_node_entries
@@ -26,8 +29,13 @@ _UNDO_MESSAGES = {
     "units": "undo_service",
     "sysctl": "undo_sysctl",
     **dict.fromkeys(("parameter", "module", "blacklist", "module-option", "kernel-pin"), "undo_kernel"),
-    **dict.fromkeys(("files", "apt-files", "repositories", "acme-ca"), "undo_file"),
     "store": "undo_unreadable",
+}
+# For the kinds whose records are paths: the prefix of their names in `except`, and the part of the path that follows.
+_EXCEPTION_FORMS = {
+    **dict.fromkeys(("files", "apt-files"), ("file/", r"^/(.+)")),
+    "repositories": ("repository/", r"/pvegen-(?:repository-)?([^/]+)\.\w+$"),
+    "acme-ca": ("acme-ca/", r"/pvegen-acme-([^/]+)\.crt$"),
 }
 
 
@@ -42,6 +50,20 @@ def import_recorded_tables(nodes: Sequence[Facts], data: dict[str, Any]) -> None
     policies = {policy for facts in nodes for policy in facts.lines["applied-root-login"]} - {"keep"}
     if policies:
         data.setdefault("ssh", {})["root_login"] = "yes" if policies == {"yes"} else "prohibit-password"
+
+
+def list_undo_exceptions(nodes: Sequence[Facts], view: View) -> set[str]:
+    """Returns the patterns for `except` that keep the recorded files and repositories which the description lacks."""
+    by_node = {facts.node: facts for facts in nodes}
+    patterns = set()
+    for node in view.nodes:
+        for kind, path in _list_undescribed_records(by_node[node.name], view, node):
+            if kind not in _EXCEPTION_FORMS:
+                continue
+            prefix, form = _EXCEPTION_FORMS[kind]
+            if found := re.search(form, path):  # otherwise it is a directory, which is removed only if it is empty
+                patterns.add(make_host_pattern(prefix + found[1].replace(":", "*")))
+    return patterns
 
 
 def list_undo_warnings(nodes: Sequence[Facts], view: View) -> list[str]:
@@ -63,12 +85,21 @@ def list_undo_warnings(nodes: Sequence[Facts], view: View) -> list[str]:
 
 
 def _list_undone_records(facts: Facts, view: View, node: NodeView) -> Iterator[str]:
+    for kind, key in _list_undescribed_records(facts, view, node):
+        if kind != "install" and kind not in _EXCEPTION_FORMS:
+            message = "undo_account_part" if kind == "accounts" and "/" in key else _UNDO_MESSAGES.get(kind)
+            yield import_message(message or "undo_other", name=key)
+
+
+def _list_undescribed_records(facts: Facts, view: View, node: NodeView) -> Iterator[tuple[str, str]]:
+    """Yields the kind and the key of each record that the description lacks."""
     described = list_described_keys(view, node)
     for kind in dict.fromkeys(line.split()[0] for line in facts.lines["record"]):
-        for key in facts.get_records(kind):
-            if kind != "install" and key not in described.get(kind, ()):
-                message = "undo_account_part" if kind == "accounts" and "/" in key else _UNDO_MESSAGES.get(kind)
-                yield import_message(message or "undo_other", name=key)
+        for key, value in facts.get_records(kind).items():
+            if kind in _EXCEPTION_FORMS and value:  # the path has a space
+                yield kind, f"{key}*"
+            elif key not in described.get(kind, ()):
+                yield kind, key
 
 
 def list_described_keys(view: View, node: NodeView) -> dict[str, set[str]]:

@@ -68,7 +68,7 @@ print_recorded_paths() {
             : | kernel:/etc/kernel/cmdline) ;; # GRUB's settings have the same parameters
             kernel:* | sysctl:*)
                 print_written_settings "$recorded_path" "$1/written$recorded_path" 2>/dev/null ||
-                    fact record files "$recorded_path"
+                    fact record store "$1/written$recorded_path"
                 ;;
             *) fact record "$recorded_step" "$recorded_path" ;;
         esac

@@ -97,8 +97,6 @@ def test_a_recorded_parameter_replaces_the_running_one() -> None:
 @pytest.mark.parametrize(
     ("lines", "named"),
     [
-        (["record files /etc/motd"], "/etc/motd"),
-        (["record repositories /etc/apt/sources.list.d/pvegen-vendor.sources"], "pvegen-vendor.sources"),
         (["record units fail2ban"], "fail2ban"),
         (["record units ssh masked"], "service ssh"),
         (["record sysctl net.ipv4.tcp_fastopen_key"], "tcp_fastopen_key"),
@@ -116,6 +114,27 @@ def test_a_record_that_cannot_be_described_is_warned_of_first(
     for text in (capsys.readouterr().err, (tmp_path / "cluster.toml").read_text("utf-8")):
         first, second = text.removeprefix(add_schema_line("")).splitlines()[:2]
         assert "WARNING" in first and named in second and "pve1" in second
+
+
+def test_the_files_and_repositories_of_an_earlier_description_are_excepted() -> None:
+    records = (
+        "files /etc/motd",
+        "files /etc/my notes",
+        "apt-files /etc/apt/auth.conf.d/a:b",
+        "repositories /etc/apt/sources.list.d/pvegen-repository-vendor.sources",
+        "repositories /etc/apt/keyrings/pvegen-repository-vendor.asc",
+        "repositories /etc/apt/keyrings",
+        "acme-ca /usr/local/share/ca-certificates/pvegen-acme-default.crt",
+    )
+    imported = import_nodes(extend_facts(CURRENT, *(f"record {record}" for record in records)))
+    assert imported.warnings == []
+    assert tomllib.loads(imported.text)["exclusive"]["except"] == [
+        "acme-ca/default",
+        "file/etc/apt/auth.conf.d/a*b",
+        "file/etc/motd",
+        "file/etc/my*",
+        "repository/vendor",
+    ]
 
 
 def test_older_facts_of_a_managed_node_get_a_warning() -> None:

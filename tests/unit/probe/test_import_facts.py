@@ -526,6 +526,14 @@ def test_an_ipv6_only_node_is_refused_with_the_cause(with_network: bool) -> None
     assert str(refusal.value) == import_message("no_ipv4", nodes="pve1")
 
 
+@pytest.mark.parametrize("with_network", [True, False])
+def test_an_old_address_in_the_hosts_file_is_named(with_network: bool) -> None:
+    facts = parse_facts("x", FACTS.replace("host 10.0.0.11", "host 10.0.0.77").encode())
+    with pytest.raises(UserError) as refusal:
+        format_description([facts], get_builtin_targets(), with_network=with_network)
+    assert str(refusal.value) == import_message("old_host_address", node="pve1", old="10.0.0.77", own="10.0.0.11")
+
+
 def test_no_kind_of_fact_is_cut() -> None:
     count = 12000
     addresses = [f"10.{100 + number // 250}.{number % 250}.9" for number in range(count)]
