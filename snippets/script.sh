@@ -121,10 +121,8 @@ sshd_config=$ssh_dir/sshd_config
 {% for row in units.split() | rows %}
 unit_names={% if not loop.first %}$unit_names{% endif %}{{ (("" if loop.first else " ") ~ row | join(" ")) | string }}
 {% endfor %}
-{% if "root-login" in step_names %}
 sshd_unit={{ ssh_unit | string }}
 root_by_key={{ root_by_key | string }} # this sshd's spelling of "keys only"
-{% endif %}
 {% if certificate_nodes %}
 # These members have a custom certificate. Backups of /etc/pve leave out its key.
 certificate_nodes={{ certificate_nodes | string }}

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='71d9bca85d99c857bc0e45b2a6ff2efcf1439cdf8ffd286b30a2fc552aff5a57'
+digest='bca271f5ee0246cefec711ff1fcb5fbac570b6ad53956eef373b380c7e2e9b2e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -4712,12 +4712,7 @@ make_root_key() {
 # ---------------------------------------------------------------------------
 # Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
 # $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
-# CHAPTER root-login 06247ca0e05381eb806823ae1d940a090211579fa09f8da374f1074d2c2edd8c
-
-# root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
-root_login() {
-    print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
-}
+# CHAPTER root-login c286628bbfa4b5e7b2d1349840f4737d99cd61f04e406b9a42b3e4c93370e177
 
 # read_root_login: sets $present_root_policy to that value. Fails if sshd does not print it.
 read_root_login() {
@@ -4738,43 +4733,42 @@ has_root_login() {
     [ "$actual" = "${root_policy:-$actual}" ]
 }
 
-# keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise reports
-# a manual task. If the login's method is unknown, a cluster is not held up.
-keeps_own_root_login() {
-    if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi
-    root_login_method=$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')
-    case $root_login_method in
-        '' | publickey | relayed) return 0 ;; # not root over SSH, by key, or by the key of another node
-        unknown) if [ -n "$other_nodes" ]; then return 0; fi ;;
-    esac
-    if [ "$phase" != want ]; then return 1; fi
-    leave_access --fault "ssh.root_password_needed|policy=$1" "PermitRootLogin is not set to $1, because this login may depend on root's password" 'repeat this on the console, or log in with a described key, outside tmux and screen'
-}
-
 # want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
 # it to yes: our block is written first, and records that value.
 want_root_login() {
     if [ "$phase" = need ]; then
-        root_policy=$1
+        root_policy=$(print_block_policy) replaced_policy=$(print_remembered_policy)
         if [ "$1" = keep ]; then
-            block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
-            # Up to 0.15.0, the keyword was indented instead of quoted.
-            root_policy=$(sed -n -E "${block_range}"'s/^[" ]PermitRootLogin"? //p' "$sshd_config" 2>/dev/null)
             if [ -z "$root_policy" ] && ask_once read_root_login; then root_policy=$present_root_policy; fi
+        elif [ "$1" != "$root_policy" ]; then
+            root_policy=$1 replaced_policy=$(print_earlier_root_policy | grep -v -x -F -e "$1")
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
-    if [ "$1" = keep ] && [ "${root_policy:-yes}" = yes ]; then
+    if [ "$1" != keep ]; then
+        want_root_login_block
+    elif has_described_root_policy; then
+        restore_root_policy kept
+        if [ "$phase" = want ]; then root_policy=''; fi
+    elif [ "${root_policy:-yes}" = yes ]; then
         want_no_block "$sshd_config" 'root login'
         # The node's own lines decide. They may differ from a block that pvecm has overwritten.
         if [ "$phase" = want ]; then root_policy=''; fi
     else
-        # sshd uses the first value, and removes the quotes from a keyword (strdelim in misc.c).
-        # pvecm replaces the first line with the plain keyword (setup_sshd_config in PVE::Cluster::Setup).
-        want_block "$sshd_config" 'root login' first has_root_login <<END
-"PermitRootLogin" $root_policy
-END
+        want_root_login_block
     fi
+}
+
+# want_root_login_block: ensures that our block has $root_policy, and remembers any $replaced_policy.
+want_root_login_block() {
+    want_block "$sshd_config" 'root login' first has_root_login <<END
+$(format_root_login_block "$root_policy" "${replaced_policy:-}")
+END
+}
+
+# has_described_root_policy: returns whether our block has a value of ssh.root_login. "keep" never writes yes.
+has_described_root_policy() {
+    [ -n "$(print_remembered_policy)" ] || [ "$(print_block_policy)" = yes ]
 }
 
 # need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
@@ -6612,7 +6606,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 8c57446f8f1a5b4b2b6404abe8d1a1c7f420e8c6b22ba276d7240b3f4da29bf7
+# RUNTIME 0.17.0 etcnet 9e4220831239ca192e8552e8deac3a1dbb5f67dffa1f9a588d843aaaf30ffba8
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6620,7 +6614,7 @@ list_replication_targets() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ab95b3c60f72b59d8af56a93908030b68f0156f6e32d2a75972debac9f8ff9e1
+# HANDS 771de725862eb839e077714bea3c9068577819ff1792304c90313f9aca3f1b5d
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -8141,6 +8135,12 @@ record_cluster_build() {
     fi
 }
 
+# write_root_login_block PATH LINES: writes the sshd configuration with these lines as the block for root's login.
+write_root_login_block() {
+    restored_config=$(printf '%s' "$2" | print_with_block 'root login' first "$1") || return 1
+    write_file "$1" "$restored_config$line_break" '' edited
+}
+
 # --- Only with etcnet: restarting the network with other files
 
 # change_network old|new: installs this set of files between a stop and a start of etcnet. The stop must come first,
@@ -8622,8 +8622,17 @@ remove_time_servers() {
 # set_node_option OPTION VALUE: records the option's value, and sets the new one. An empty value unsets it.
 set_node_option() {
     record_entry "$1" "$(get_node_option "$1")"
-    with_node_option "$1" "$2" run "$1" with_decoded_value pvenode config set &&
-        [ "$(get_node_option "$1")" = "$2" ]
+    if are_earlier_notes "$1" "$2"; then
+        run "$1" with_earlier_notes pvenode config set --description || return 1
+    else
+        with_node_option "$1" "$2" run "$1" with_decoded_value pvenode config set || return 1
+    fi
+    [ "$(get_node_option "$1")" = "$2" ]
+}
+
+# with_earlier_notes COMMAND...: appends the recorded notes to the command, so that the log does not have them.
+with_earlier_notes() {
+    with_decoded_value "$@" "$(read_entry description)"
 }
 
 # record_node_option_value OPTION: records the checksum of its present value.
@@ -11489,6 +11498,10 @@ find_recorded_steps() {
     if ! is_word root-keys "$step_names$absent_steps" && may_have_former_root_keys; then
         absent_steps="$absent_steps root-keys"
     fi
+    # A rollback keeps this step on a member, so it is not among $undo_steps.
+    if is_word root-login "$record_owners" && ! is_word root-login "$step_names"; then
+        absent_steps="$absent_steps root-login"
+    fi
     step_names=$step_names$absent_steps
 }
 
@@ -12522,9 +12535,23 @@ is_undo_declined() {
     )
 }
 
-# undo_paths [KEPT-PATH...]: restores each other path that the step has written. The step must then settle the services.
+# is_path_excepted PATH: returns whether the description keeps this file or repository of the step as it is.
+is_path_excepted() {
+    if [ -z "${declined_undos:-}" ]; then return 1; fi
+    case $step in
+        files | apt-files) is_undo_declined "file$1" ;;
+        repositories) is_repository_excepted "$1" ;;
+        *) return 1 ;;
+    esac
+}
+
+# undo_paths [KEPT-PATH...]: restores each other path that the step has written, unless it is excepted. The step must
+# then settle the services.
 undo_paths() {
     gone_paths=$(list_gone_paths "$@") || stop_for_records
+    gone_paths=$(printf '%s\n' "$gone_paths" | while IFS= read -r gone_line; do
+        is_path_excepted "${gone_line#* }" || printf '%s\n' "$gone_line"
+    done) || stop_for_records
     for_each_line undo_path "$gone_paths"
 }
 
@@ -14497,7 +14524,9 @@ undo_command_entry() {
     commanded_file=${1%'|'*}
     if is_word "$commanded_file" "$described_file_keys"; then return 1; fi
     if is_word "$commanded_file|lines" "$described_file_keys"; then return 1; fi
+    if is_path_excepted "$commanded_file"; then return 1; fi
     case $1 in
+        *'|twins-'*) return 1 ;; # see undo_twins_entry
         *'|run') undo_file_command "$commanded_file" "$2" ;;
         *'|'*) ! has_entry "$commanded_file|run" ;;
         *) return 1 ;; # a directory whose undo has failed
@@ -14511,7 +14540,7 @@ undo_file_command() {
     elif has_path_record "$1" && ! will_provide original "$1"; then
         return 1 # the file is kept, and has been reported
     elif ! can_repeat_command "$1" "$2"; then
-        note_warning "$1 is no longer described. Its command is not run again, because it names that file or its program is gone. Remove manually what it has produced: $2"
+        report_skipped_command "$1" "$2"
     else
         repeat_task="run again, because the file is no longer described: $2"
         request_undo "run$1" "$repeat_task" --fault "files.products|path=$1|command=$2" "$1 is no longer described, but this command has not succeeded since: $2" || return 1
@@ -14520,6 +14549,23 @@ undo_file_command() {
         differs "run$1" "$repeat_task" '' repeat_file_command "$1" "$2" "${command_service:--}"
         ! has_entry "$1|run"
     fi
+}
+
+# report_skipped_command PATH COMMAND: reports a command that cannot run again as a manual task, and then fails. Only
+# the effect of systemctl on a unit is known, so that task ends by itself. Any other must be dismissed.
+report_skipped_command() {
+    skipped_advice="Remove what the command has produced. Then add \"run$1\" to except in [exclusive], which dismisses this task."
+    case "/${2%% *} $1" in
+        */systemctl\ */systemd/system/*/*) ;;
+        */systemctl\ */systemd/system/*)
+            if is_unit_gone "${1##*/}"; then return 0; fi
+            skipped_advice="Run: systemctl stop ${1##*/}; find /etc/systemd/system -name ${1##*/} -xtype l -delete. To dismiss this task instead, add \"run$1\" to except in [exclusive]."
+            ;;
+    esac
+    actual=''
+    leave_to_people --fault "files.command_skipped|path=$1|command=$2" "$1 is no longer described, but its command cannot run again, because it names that file or its program is gone: $2" "$1" \
+        'undo it manually' "$skipped_advice" false
+    return 1
 }
 
 # can_repeat_command PATH COMMAND: returns whether its program still exists, and does not need a file that is removed.
@@ -14932,8 +14978,8 @@ report_line_finding() {
     actual="key $4: line $3"
     case $2 in
         twins)
-            leave_to_people --fault "files.twin_lines|path=$1" "a line of $1 is no longer described, but stays, because the file has an identical one" "$1" 'undo it manually' \
-                'After apply, delete or correct the line that the description had set. The script cannot tell which one that is.' false
+            if is_changing; then record_twins "$1" "${3%%,*}"; fi
+            report_twins "$1"
             ;;
         overridden)
             leave_to_people --fault "files.overridden_line|path=$1|numbers=$3" "lines $3 of $1 set the same key, so the described one may have no effect" "$1" \
@@ -14941,6 +14987,36 @@ report_line_finding() {
             ;;
         *) if [ "$call" = check ]; then note_warning "the description has lines $3 of $1 in the opposite order. No line is moved; if the order matters, move it manually"; fi ;;
     esac
+}
+
+# record_twins PATH NUMBER: records the text of that line, and how many lines have it.
+record_twins() {
+    twin_text=$(sed -n "$2p" "$1")
+    record_entry "$1|twins-$(printf '%s' "$twin_text" | sha256sum | cut -c -12)" \
+        "$(find_identical_lines "$1" "$twin_text" | wc -w) $twin_text"
+}
+
+# report_twins PATH: reports twins as a manual task.
+report_twins() {
+    leave_to_people --fault "files.twin_lines|path=$1" "a line of $1 is no longer described, but stays, because the file has an identical one" "$1" 'undo it manually' \
+        "After apply, delete or correct the line that the description had set. The script cannot tell which one that is. To keep both, add \"file$1\" to except in [exclusive]." false
+}
+
+# undo_twins_entry KEY DATA: returns whether the entry is for twins that are fewer now, or that the description keeps.
+# Other twins stay a task.
+undo_twins_entry() {
+    case $1 in *'|twins-'*) ;; *) return 1 ;; esac
+    if [ "$call" = rollback ] || is_path_excepted "${1%'|'*}"; then return 0; fi
+    twin_numbers=$(find_identical_lines "${1%'|'*}" "${2#* }") || stop_for_records
+    if [ "$(printf '%s\n' "$twin_numbers" | wc -w)" -lt "${2%% *}" ]; then return 0; fi
+    actual="line $twin_numbers"
+    report_twins "${1%'|'*}"
+    return 1
+}
+
+# find_identical_lines PATH TEXT: prints the numbers of the lines with this text, as in "2, 4".
+find_identical_lines() {
+    text=$2 awk '$0 "" == ENVIRON["text"] "" { printf "%s%d", (count++ ? ", " : ""), NR }' "$(existing "$1")"
 }
 
 # hide_in_line_diff PATH FUNCTION <DIFF: filters the diff of the edit. It shows the lines that a description has given.
@@ -14952,8 +15028,10 @@ END
 
 # undo_other_lines KEPT-KEY...: restores the lines of each file that has no "PATH|lines" among these keys.
 undo_other_lines() {
+    undo_entries undo_twins_entry
     for edited_path in $(list_files_with_lines); do
-        if ! is_word "$edited_path|lines" "$*"; then undo_lines "$edited_path"; fi
+        if is_word "$edited_path|lines" "$*" || is_path_excepted "$edited_path"; then continue; fi
+        undo_lines "$edited_path"
     done
 }
 
@@ -15112,6 +15190,7 @@ END
 # --- Undoing [[file]]. The entries of these steps are:
 #   PATH created, PATH MODE OWNER   a directory
 #   PATH|lines                      single lines of the file are set; a script of 0.6.0 needs this to undo them
+#   PATH|twins-ID COUNT TEXT        a line is no longer described, but that many lines have its text
 #   PATH|due                        the file has changed or its command has started, and that has yet to succeed
 #   PATH|run COMMAND                this command has run for the file
 #   PATH|reload SERVICE             this service loads what the command produces
@@ -15137,6 +15216,7 @@ undo_other_files() {
 
 # undo_file_entry KEY DATA: undoes one entry of the store. Fails for those of commands, which follow the files.
 undo_file_entry() {
+    if is_path_excepted "${1%'|'*}"; then return 1; fi
     case $1 in
         *'|lines') ;;
         *'|'*) return 1 ;;
@@ -17940,6 +18020,127 @@ need_member_address() {
 
 # Advice for a node that has been removed from its cluster.
 removed_do="If $node was removed from its cluster (the other nodes have quorum, and do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
+
+# --- The value of PermitRootLogin, and the undo of a deleted ssh.root_login. That changes who can log in, so it is a
+# removal. A policy is such a value. Our block in sshd_config sets one, and its comment remembers the replaced one.
+
+# root_login [OPTION VALUE]: prints the policy outside of Match blocks, in this system's spelling. sshd gets the option.
+root_login() {
+    print_sshd_settings - 0.0.0.0 "$@" | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+}
+
+# print_root_login_block: prints our block with its markers, if there is one.
+print_root_login_block() {
+    sed -n "/^# BEGIN pvegen $cluster: root login/,/^# END/p" "$(existing "$sshd_config")"
+}
+
+# print_block_policy: prints the policy of our block. Up to 0.15.0, the keyword was indented instead of quoted.
+print_block_policy() {
+    print_root_login_block | sed -n -E 's/^[" ]PermitRootLogin"? //p'
+}
+
+# print_remembered_policy: prints the policy that ssh.root_login has replaced, if our block has it.
+print_remembered_policy() {
+    print_root_login_block | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^# Without ssh[.]root_login: //p"
+}
+
+# format_root_login_block POLICY [REPLACED-POLICY]: prints the lines of our block. sshd uses the first value, and
+# removes the quotes from a keyword (strdelim in misc.c). pvecm replaces the first line with the plain keyword
+# (setup_sshd_config in PVE::Cluster::Setup).
+format_root_login_block() {
+    printf '%s\n' ${2:+"# Without ssh.root_login: $2"} "\"PermitRootLogin\" $1"
+}
+
+# print_earlier_root_policy: prints the policy from before pvegen and pvecm. For a block that remembers none, such as
+# those of scripts up to 0.16.0, sshd reads the store's original.
+print_earlier_root_policy() {
+    print_remembered_policy | grep . && return 0
+    if [ -n "$(print_root_login_block)" ] && [ -f "$state_dir/first$sshd_config" ]; then
+        root_login -f "$state_dir/first$sshd_config" | grep . && return 0
+    fi
+    root_login
+}
+
+# keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise reports
+# a manual task. If the login's method is unknown, a cluster is not held up.
+keeps_own_root_login() {
+    if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi
+    root_login_method=$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')
+    case $root_login_method in
+        '' | publickey | relayed) return 0 ;; # not root over SSH, by key, or by the key of another node
+        unknown) if [ -n "$other_nodes" ]; then return 0; fi ;;
+    esac
+    if [ "$phase" != want ]; then return 1; fi
+    leave_access --fault "ssh.root_password_needed|policy=$1" "PermitRootLogin is not set to $1, because this login may depend on root's password" 'repeat this on the console, or log in with a described key, outside tmux and screen'
+}
+
+# keeps_root_key_logins POLICY: returns whether this policy allows root's key logins from the other nodes, and that of
+# this run. Otherwise it reports a manual task.
+keeps_root_key_logins() {
+    case $1 in yes | *-password) return 0 ;; esac
+    key_clients=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g')
+    if [ "$call" != verify ] && print_login | grep -q -e '^ssh root '; then
+        key_clients="$key_clients $(print_login_address | grep . || echo 0.0.0.0)"
+    fi
+    for key_client in $key_clients; do
+        if print_sshd_settings root "$key_client" -o "PermitRootLogin=$1" |
+            grep -q -x -E -e 'permitrootlogin (yes|.*-password)'; then continue; fi
+        leave_access --fault "ssh.root_key_needed|policy=$1" "PermitRootLogin does not return to $1, because this login or another node needs root's key login" 'Describe ssh.root_login again, or allow that login in a Match block. To keep the present value, add "ssh/root-login" to except in [exclusive].'
+        return 1
+    done
+}
+
+# undo_root_login: replaces the step in a script that lacks it.
+undo_root_login() {
+    on_change "$sshd_unit"
+    restore_root_policy
+    settle "$sshd_unit" systemctl reload-or-restart "$sshd_unit"
+    if [ -z "$(print_root_login_block)" ]; then release_path "$sshd_config"; fi
+}
+
+# restore_root_policy [kept]: returns to the node's own policy. If that is yes, pvecm may have overwritten the node's
+# line, so our block stays with the earlier policy. With "kept", it also stays to protect the policy from pvecm.
+restore_root_policy() {
+    if [ "$phase" != want ] || [ -z "$(print_root_login_block)" ] || is_undo_declined ssh/root-login; then return 0; fi
+    restored_policy=$(print_with_block 'root login' first "$sshd_config" </dev/null | root_login -f /dev/stdin)
+    needs_block=${1:-} restored_block=''
+    if [ "$restored_policy" = yes ]; then restored_policy=$(print_earlier_root_policy) needs_block=yes; fi
+    if [ -z "$restored_policy" ]; then
+        leave_access --fault 'ssh.own_policy_unknown' 'PermitRootLogin is not restored, because sshd does not print its settings without our block' 'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.'
+        return 0
+    fi
+    if [ -n "$needs_block" ] && [ "$restored_policy" != yes ]; then
+        restored_block=$(format_root_login_block "$restored_policy")$line_break
+    fi
+    want_restored_root_policy "$restored_policy" "$restored_block"
+}
+
+# want_restored_root_policy POLICY LINES: ensures that our block has these lines, or is absent, which gives this policy.
+want_restored_root_policy() {
+    policy_diff=$(printf '%s' "$2" | print_with_block 'root login' first "$sshd_config" |
+        diff_to_input 0 "$sshd_config" | hide_secrets diff "$sshd_config" '-+' | grep -e '^[-+]')
+    if [ -z "$policy_diff" ]; then
+        same "$sshd_config"
+    elif [ "$1" = "$(root_login)" ]; then
+        path_differs "$sshd_config" 'change' "$policy_diff" write_root_login_block "$sshd_config" "$2"
+    elif keeps_root_key_logins "$1" && { [ "$1" = yes ] || keeps_own_root_login "$1"; }; then
+        policy_task="restore PermitRootLogin $1: no longer described"
+        request_undo ssh/root-login "$policy_task" --fault "ssh.policy_stays|policy=$1" "ssh.root_login is no longer described, but PermitRootLogin has not returned to $1" || return 0
+        touched="$touched $sshd_unit"
+        differs ssh/root-login "$policy_task" "$policy_diff" write_root_login_block "$sshd_config" "$2" "$1"
+    fi
+}
+
+# describe_write_root_login_block PATH LINES [POLICY]: describes the change, for a plan. A new policy is a removal.
+describe_write_root_login_block() {
+    if [ -z "${3:-}" ]; then
+        printf 'file %s\n' "$1"
+    else
+        echo 'removal ssh/root-login'
+        print_effect 3 "PermitRootLogin returns to $3"
+    fi
+    print_change_difference
+}
 
 # --- The effective settings of sshd
 # SETTINGS are the output of "sshd -T": lines "keyword value", with the keyword in lower case. A "blocker" is a line
@@ -22923,8 +23124,18 @@ compare_node_option() {
 change_node_option() {
     option_how='set'
     if [ -z "$2" ]; then option_how='unset'; fi
-    option_difference=$(decode_escapes "$(printf '%s\n' "-$1=$(get_node_option "$1")" "+$1=$2")")
+    shown_option=$(get_node_option "$1")
+    if [ "$1" = description ] && ! has_entry "$1"; then shown_option=${shown_option:+(hidden)}; fi
+    wanted_option=$2
+    if are_earlier_notes "$1" "$2"; then wanted_option='(hidden)'; fi
+    option_difference=$(decode_escapes "$(printf '%s\n' "-$1=$shown_option" "+$1=$wanted_option")")
     differs "$3" "$4" "$5" "$1" "$option_how" "$option_difference" set_node_option "$1" "$2"
+}
+
+# are_earlier_notes OPTION VALUE: returns whether these are the notes from before our first change. No output shows
+# them, because they may contain logins.
+are_earlier_notes() {
+    [ "$1" = description ] && [ -n "$2" ] && [ "$2" = "$(read_entry "$1")" ]
 }
 
 # get_node_option OPTION: prints its value, as read_node_options gives it.
@@ -22947,7 +23158,9 @@ with_node_option() {
 # describe_set_node_option OPTION VALUE: describes the command, for a plan.
 describe_set_node_option() {
     echo 'command pvenode'
+    if are_earlier_notes "$1" "$2"; then set -- "$1" '(hidden)'; fi
     decode_escapes "$(with_node_option "$1" "$2" print_plan_command run pvenode config set)"
+    if [ "$1" = description ] && ! has_entry "$1"; then get_node_option "$1" | print_value_checksums; fi
     print_change_difference
     if is_cluster_state_unknown; then echo 'mark unknown'; fi
 }
@@ -23818,6 +24031,13 @@ undo_repositories() {
     undo_paths "$@"
 }
 
+# is_repository_excepted PATH: returns whether the description keeps the repository that has this source file or key.
+is_repository_excepted() {
+    excepted_repository=${1##*/pvegen-}
+    excepted_repository=${excepted_repository#repository-}
+    is_undo_declined "repository/${excepted_repository%.*}"
+}
+
 # undo_install [KEPT-PACKAGE...]: reports that the other packages which the step has installed or removed stay so.
 undo_install() {
     undo_entries report_staying_package "$@"
@@ -24457,6 +24677,16 @@ undo_units_of_file() {
         if ! is_file_of_unit "$1" "$defined_unit"; then continue; fi
         if [ "$call" != rollback ] && is_word "$defined_unit" "${running_services:-}"; then continue; fi
         undo_unit "$defined_unit" "$(printf '%s' "${unit_entry#*/}" | tr / ' ')"
+    done
+}
+
+# is_unit_gone UNIT: returns whether the unit has stopped and no link enables it, or check has listed its undo.
+is_unit_gone() {
+    if is_word "$1" "${undone_units:-}" || is_word "${1%.service}" "${undone_units:-}"; then return 0; fi
+    require_unit_state "$1"
+    is_word "$unit_active" 'inactive failed' || return 1
+    for unit_link in /etc/systemd/system/*/"$1"; do
+        if [ -L "$unit_link" ]; then return 1; fi
     done
 }
 

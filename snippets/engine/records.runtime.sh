@@ -22,6 +22,10 @@ find_recorded_steps() {
     if ! is_word root-keys "$step_names$absent_steps" && may_have_former_root_keys; then
         absent_steps="$absent_steps root-keys"
     fi
+    # A rollback keeps this step on a member, so it is not among $undo_steps.
+    if is_word root-login "$record_owners" && ! is_word root-login "$step_names"; then
+        absent_steps="$absent_steps root-login"
+    fi
     step_names=$step_names$absent_steps
 }
 

@@ -1,12 +1,7 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
 # $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
-# CHAPTER root-login 06247ca0e05381eb806823ae1d940a090211579fa09f8da374f1074d2c2edd8c
-
-# root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
-root_login() {
-    print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
-}
+# CHAPTER root-login c286628bbfa4b5e7b2d1349840f4737d99cd61f04e406b9a42b3e4c93370e177
 
 # read_root_login: sets $present_root_policy to that value. Fails if sshd does not print it.
 read_root_login() {
@@ -27,43 +22,42 @@ has_root_login() {
     [ "$actual" = "${root_policy:-$actual}" ]
 }
 
-# keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise reports
-# a manual task. If the login's method is unknown, a cluster is not held up.
-keeps_own_root_login() {
-    if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi
-    root_login_method=$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')
-    case $root_login_method in
-        '' | publickey | relayed) return 0 ;; # not root over SSH, by key, or by the key of another node
-        unknown) if [ -n "$other_nodes" ]; then return 0; fi ;;
-    esac
-    if [ "$phase" != want ]; then return 1; fi
-    leave_access --fault "ssh.root_password_needed|policy=$1" "PermitRootLogin is not set to $1, because this login may depend on root's password" 'repeat this on the console, or log in with a described key, outside tmux and screen'
-}
-
 # want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
 # it to yes: our block is written first, and records that value.
 want_root_login() {
     if [ "$phase" = need ]; then
-        root_policy=$1
+        root_policy=$(print_block_policy) replaced_policy=$(print_remembered_policy)
         if [ "$1" = keep ]; then
-            block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
-            # Up to 0.15.0, the keyword was indented instead of quoted.
-            root_policy=$(sed -n -E "${block_range}"'s/^[" ]PermitRootLogin"? //p' "$sshd_config" 2>/dev/null)
             if [ -z "$root_policy" ] && ask_once read_root_login; then root_policy=$present_root_policy; fi
+        elif [ "$1" != "$root_policy" ]; then
+            root_policy=$1 replaced_policy=$(print_earlier_root_policy | grep -v -x -F -e "$1")
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
-    if [ "$1" = keep ] && [ "${root_policy:-yes}" = yes ]; then
+    if [ "$1" != keep ]; then
+        want_root_login_block
+    elif has_described_root_policy; then
+        restore_root_policy kept
+        if [ "$phase" = want ]; then root_policy=''; fi
+    elif [ "${root_policy:-yes}" = yes ]; then
         want_no_block "$sshd_config" 'root login'
         # The node's own lines decide. They may differ from a block that pvecm has overwritten.
         if [ "$phase" = want ]; then root_policy=''; fi
     else
-        # sshd uses the first value, and removes the quotes from a keyword (strdelim in misc.c).
-        # pvecm replaces the first line with the plain keyword (setup_sshd_config in PVE::Cluster::Setup).
-        want_block "$sshd_config" 'root login' first has_root_login <<END
-"PermitRootLogin" $root_policy
-END
+        want_root_login_block
     fi
+}
+
+# want_root_login_block: ensures that our block has $root_policy, and remembers any $replaced_policy.
+want_root_login_block() {
+    want_block "$sshd_config" 'root login' first has_root_login <<END
+$(format_root_login_block "$root_policy" "${replaced_policy:-}")
+END
+}
+
+# has_described_root_policy: returns whether our block has a value of ssh.root_login. "keep" never writes yes.
+has_described_root_policy() {
+    [ -n "$(print_remembered_policy)" ] || [ "$(print_block_policy)" = yes ]
 }
 
 # need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ab95b3c60f72b59d8af56a93908030b68f0156f6e32d2a75972debac9f8ff9e1
+# HANDS 771de725862eb839e077714bea3c9068577819ff1792304c90313f9aca3f1b5d
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

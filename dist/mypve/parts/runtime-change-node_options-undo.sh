@@ -3,8 +3,17 @@
 # set_node_option OPTION VALUE: records the option's value, and sets the new one. An empty value unsets it.
 set_node_option() {
     record_entry "$1" "$(get_node_option "$1")"
-    with_node_option "$1" "$2" run "$1" with_decoded_value pvenode config set &&
-        [ "$(get_node_option "$1")" = "$2" ]
+    if are_earlier_notes "$1" "$2"; then
+        run "$1" with_earlier_notes pvenode config set --description || return 1
+    else
+        with_node_option "$1" "$2" run "$1" with_decoded_value pvenode config set || return 1
+    fi
+    [ "$(get_node_option "$1")" = "$2" ]
+}
+
+# with_earlier_notes COMMAND...: appends the recorded notes to the command, so that the log does not have them.
+with_earlier_notes() {
+    with_decoded_value "$@" "$(read_entry description)"
 }
 
 # record_node_option_value OPTION: records the checksum of its present value.

@@ -11,7 +11,9 @@ undo_command_entry() {
     commanded_file=${1%'|'*}
     if is_word "$commanded_file" "$described_file_keys"; then return 1; fi
     if is_word "$commanded_file|lines" "$described_file_keys"; then return 1; fi
+    if is_path_excepted "$commanded_file"; then return 1; fi
     case $1 in
+        *'|twins-'*) return 1 ;; # see undo_twins_entry
         *'|run') undo_file_command "$commanded_file" "$2" ;;
         *'|'*) ! has_entry "$commanded_file|run" ;;
         *) return 1 ;; # a directory whose undo has failed
@@ -25,7 +27,7 @@ undo_file_command() {
     elif has_path_record "$1" && ! will_provide original "$1"; then
         return 1 # the file is kept, and has been reported
     elif ! can_repeat_command "$1" "$2"; then
-        note_warning "$1 is no longer described. Its command is not run again, because it names that file or its program is gone. Remove manually what it has produced: $2"
+        report_skipped_command "$1" "$2"
     else
         repeat_task="run again, because the file is no longer described: $2"
         request_undo "run$1" "$repeat_task" --fault "files.products|path=$1|command=$2" "$1 is no longer described, but this command has not succeeded since: $2" || return 1
@@ -34,6 +36,23 @@ undo_file_command() {
         differs "run$1" "$repeat_task" '' repeat_file_command "$1" "$2" "${command_service:--}"
         ! has_entry "$1|run"
     fi
+}
+
+# report_skipped_command PATH COMMAND: reports a command that cannot run again as a manual task, and then fails. Only
+# the effect of systemctl on a unit is known, so that task ends by itself. Any other must be dismissed.
+report_skipped_command() {
+    skipped_advice="Remove what the command has produced. Then add \"run$1\" to except in [exclusive], which dismisses this task."
+    case "/${2%% *} $1" in
+        */systemctl\ */systemd/system/*/*) ;;
+        */systemctl\ */systemd/system/*)
+            if is_unit_gone "${1##*/}"; then return 0; fi
+            skipped_advice="Run: systemctl stop ${1##*/}; find /etc/systemd/system -name ${1##*/} -xtype l -delete. To dismiss this task instead, add \"run$1\" to except in [exclusive]."
+            ;;
+    esac
+    actual=''
+    leave_to_people --fault "files.command_skipped|path=$1|command=$2" "$1 is no longer described, but its command cannot run again, because it names that file or its program is gone: $2" "$1" \
+        'undo it manually' "$skipped_advice" false
+    return 1
 }
 
 # can_repeat_command PATH COMMAND: returns whether its program still exists, and does not need a file that is removed.

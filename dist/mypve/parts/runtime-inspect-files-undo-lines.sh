@@ -385,8 +385,8 @@ report_line_finding() {
     actual="key $4: line $3"
     case $2 in
         twins)
-            leave_to_people --fault "files.twin_lines|path=$1" "a line of $1 is no longer described, but stays, because the file has an identical one" "$1" 'undo it manually' \
-                'After apply, delete or correct the line that the description had set. The script cannot tell which one that is.' false
+            if is_changing; then record_twins "$1" "${3%%,*}"; fi
+            report_twins "$1"
             ;;
         overridden)
             leave_to_people --fault "files.overridden_line|path=$1|numbers=$3" "lines $3 of $1 set the same key, so the described one may have no effect" "$1" \
@@ -394,6 +394,36 @@ report_line_finding() {
             ;;
         *) if [ "$call" = check ]; then note_warning "the description has lines $3 of $1 in the opposite order. No line is moved; if the order matters, move it manually"; fi ;;
     esac
+}
+
+# record_twins PATH NUMBER: records the text of that line, and how many lines have it.
+record_twins() {
+    twin_text=$(sed -n "$2p" "$1")
+    record_entry "$1|twins-$(printf '%s' "$twin_text" | sha256sum | cut -c -12)" \
+        "$(find_identical_lines "$1" "$twin_text" | wc -w) $twin_text"
+}
+
+# report_twins PATH: reports twins as a manual task.
+report_twins() {
+    leave_to_people --fault "files.twin_lines|path=$1" "a line of $1 is no longer described, but stays, because the file has an identical one" "$1" 'undo it manually' \
+        "After apply, delete or correct the line that the description had set. The script cannot tell which one that is. To keep both, add \"file$1\" to except in [exclusive]." false
+}
+
+# undo_twins_entry KEY DATA: returns whether the entry is for twins that are fewer now, or that the description keeps.
+# Other twins stay a task.
+undo_twins_entry() {
+    case $1 in *'|twins-'*) ;; *) return 1 ;; esac
+    if [ "$call" = rollback ] || is_path_excepted "${1%'|'*}"; then return 0; fi
+    twin_numbers=$(find_identical_lines "${1%'|'*}" "${2#* }") || stop_for_records
+    if [ "$(printf '%s\n' "$twin_numbers" | wc -w)" -lt "${2%% *}" ]; then return 0; fi
+    actual="line $twin_numbers"
+    report_twins "${1%'|'*}"
+    return 1
+}
+
+# find_identical_lines PATH TEXT: prints the numbers of the lines with this text, as in "2, 4".
+find_identical_lines() {
+    text=$2 awk '$0 "" == ENVIRON["text"] "" { printf "%s%d", (count++ ? ", " : ""), NR }' "$(existing "$1")"
 }
 
 # hide_in_line_diff PATH FUNCTION <DIFF: filters the diff of the edit. It shows the lines that a description has given.
@@ -405,8 +435,10 @@ END
 
 # undo_other_lines KEPT-KEY...: restores the lines of each file that has no "PATH|lines" among these keys.
 undo_other_lines() {
+    undo_entries undo_twins_entry
     for edited_path in $(list_files_with_lines); do
-        if ! is_word "$edited_path|lines" "$*"; then undo_lines "$edited_path"; fi
+        if is_word "$edited_path|lines" "$*" || is_path_excepted "$edited_path"; then continue; fi
+        undo_lines "$edited_path"
     done
 }
 

@@ -1,6 +1,7 @@
 # --- Undoing [[file]]. The entries of these steps are:
 #   PATH created, PATH MODE OWNER   a directory
 #   PATH|lines                      single lines of the file are set; a script of 0.6.0 needs this to undo them
+#   PATH|twins-ID COUNT TEXT        a line is no longer described, but that many lines have its text
 #   PATH|due                        the file has changed or its command has started, and that has yet to succeed
 #   PATH|run COMMAND                this command has run for the file
 #   PATH|reload SERVICE             this service loads what the command produces
@@ -26,6 +27,7 @@ undo_other_files() {
 
 # undo_file_entry KEY DATA: undoes one entry of the store. Fails for those of commands, which follow the files.
 undo_file_entry() {
+    if is_path_excepted "${1%'|'*}"; then return 1; fi
     case $1 in
         *'|lines') ;;
         *'|'*) return 1 ;;

@@ -44,8 +44,18 @@ compare_node_option() {
 change_node_option() {
     option_how='set'
     if [ -z "$2" ]; then option_how='unset'; fi
-    option_difference=$(decode_escapes "$(printf '%s\n' "-$1=$(get_node_option "$1")" "+$1=$2")")
+    shown_option=$(get_node_option "$1")
+    if [ "$1" = description ] && ! has_entry "$1"; then shown_option=${shown_option:+(hidden)}; fi
+    wanted_option=$2
+    if are_earlier_notes "$1" "$2"; then wanted_option='(hidden)'; fi
+    option_difference=$(decode_escapes "$(printf '%s\n' "-$1=$shown_option" "+$1=$wanted_option")")
     differs "$3" "$4" "$5" "$1" "$option_how" "$option_difference" set_node_option "$1" "$2"
+}
+
+# are_earlier_notes OPTION VALUE: returns whether these are the notes from before our first change. No output shows
+# them, because they may contain logins.
+are_earlier_notes() {
+    [ "$1" = description ] && [ -n "$2" ] && [ "$2" = "$(read_entry "$1")" ]
 }
 
 # get_node_option OPTION: prints its value, as read_node_options gives it.
@@ -68,7 +78,9 @@ with_node_option() {
 # describe_set_node_option OPTION VALUE: describes the command, for a plan.
 describe_set_node_option() {
     echo 'command pvenode'
+    if are_earlier_notes "$1" "$2"; then set -- "$1" '(hidden)'; fi
     decode_escapes "$(with_node_option "$1" "$2" print_plan_command run pvenode config set)"
+    if [ "$1" = description ] && ! has_entry "$1"; then get_node_option "$1" | print_value_checksums; fi
     print_change_difference
     if is_cluster_state_unknown; then echo 'mark unknown'; fi
 }

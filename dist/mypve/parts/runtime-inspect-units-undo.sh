@@ -59,6 +59,16 @@ undo_units_of_file() {
     done
 }
 
+# is_unit_gone UNIT: returns whether the unit has stopped and no link enables it, or check has listed its undo.
+is_unit_gone() {
+    if is_word "$1" "${undone_units:-}" || is_word "${1%.service}" "${undone_units:-}"; then return 0; fi
+    require_unit_state "$1"
+    is_word "$unit_active" 'inactive failed' || return 1
+    for unit_link in /etc/systemd/system/*/"$1"; do
+        if [ -L "$unit_link" ]; then return 1; fi
+    done
+}
+
 # is_file_of_unit PATH UNIT: returns whether PATH has the name of the unit's file, or of its template.
 is_file_of_unit() {
     case $1 in */systemd/system/"$2" | */systemd/system/"$2.service") return 0 ;; esac

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='71d9bca85d99c857bc0e45b2a6ff2efcf1439cdf8ffd286b30a2fc552aff5a57'
+digest='bca271f5ee0246cefec711ff1fcb5fbac570b6ad53956eef373b380c7e2e9b2e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects d8edd4b6ce338c4454dffdde4cccffce3a586de89e57e16fd21e78b47f2d1355
+# CHAPTER objects 5b39be43adf9b1e99bc7593c1bd867b7d30ba5695812f88947836cdb90ae5615
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -697,7 +697,13 @@ function print_option(key, value) {
 # as shown may appear in output, a log or a plan.
 list_present_values() {
     set_object_file "$1"
-    cluster_values "$1" | declared=$harmless_options awk -v File="$object_file" "$awk_harmless$awk_present_values"
+    cluster_values "$1" | declared=$harmless_options awk -v File="$object_file" "$awk_harmless$awk_present_values" |
+        hide_undescribed_notes "$1"
+}
+
+# hide_undescribed_notes OBJECT <VALUES: hides the datacenter's notes, which may contain logins, until we have set them.
+hide_undescribed_notes() {
+    if [ "$1" = options ] && ! is_key_recorded description; then sed 's/^shown description /hidden description /'; else cat; fi
 }
 
 # set_object_file OBJECT: sets $object_file to the file in /etc/pve whose declarations apply to the object.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0f71abeb1d225b6dd42e4e35505bc27859d01bc4b0d7f8f4d009669d39c22a3d
+# HANDS 33ffa06e7ea2f009976e7b2a41b967248c5d20f87c0f62d03c06943394fd7f00
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

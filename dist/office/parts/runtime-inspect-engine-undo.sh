@@ -118,9 +118,23 @@ is_undo_declined() {
     )
 }
 
-# undo_paths [KEPT-PATH...]: restores each other path that the step has written. The step must then settle the services.
+# is_path_excepted PATH: returns whether the description keeps this file or repository of the step as it is.
+is_path_excepted() {
+    if [ -z "${declined_undos:-}" ]; then return 1; fi
+    case $step in
+        files | apt-files) is_undo_declined "file$1" ;;
+        repositories) is_repository_excepted "$1" ;;
+        *) return 1 ;;
+    esac
+}
+
+# undo_paths [KEPT-PATH...]: restores each other path that the step has written, unless it is excepted. The step must
+# then settle the services.
 undo_paths() {
     gone_paths=$(list_gone_paths "$@") || stop_for_records
+    gone_paths=$(printf '%s\n' "$gone_paths" | while IFS= read -r gone_line; do
+        is_path_excepted "${gone_line#* }" || printf '%s\n' "$gone_line"
+    done) || stop_for_records
     for_each_line undo_path "$gone_paths"
 }
 

@@ -170,6 +170,7 @@ function edit_file() {
     choose_heirs()
     note_old_mtus()
     move_addresses()
+    join_heir_stanzas()
     ensure_stanzas()
     release_bond_members()
     ensure_loopback()
@@ -486,6 +487,65 @@ function move_stanza(stanza, old, new,    label, lines, count, i) {
 function has_known_method(stanza) {
     return is_dynamic(stanza) || has_word("static manual loopback", Stanza[stanza, "method"]) ||
         Stanza[stanza, "method"] == ""
+}
+
+# An heir may already have a manual stanza. Proxmox VE would take the method of the last one for the whole interface
+# (__read_etc_network_interfaces in PVE::Network::Interfaces), so the manual ones join the stanza with the addresses.
+function join_heir_stanzas(    stanzas, count, i, name, kept, is_passed) {
+    count = select_lines(File, "iface", stanzas)
+    for (i = 1; i <= count; i++) {
+        name = Stanza[stanzas[i], "label"]
+        if (!Interface[name, "is_heir"] || Stanza[stanzas[i], "family"] != "inet") continue
+        if (!kept[name] || is_plain_manual(kept[name]) && !is_plain_manual(stanzas[i])) kept[name] = stanzas[i]
+    }
+    for (i = 1; i <= count; i++) {
+        name = Stanza[stanzas[i], "label"]
+        if (stanzas[i] == kept[name]) is_passed[name] = 1
+        else if (kept[name] && is_plain_manual(stanzas[i])) join_stanza(stanzas[i], kept[name], is_passed[name])
+    }
+}
+
+function is_plain_manual(stanza) {
+    return Stanza[stanza, "family"] == "inet" && Stanza[stanza, "method"] == "manual" &&
+        !has_word(Line[stanza, "words"], "inherits")
+}
+
+# Moves the lines of STANZA into KEPT, in the order of the file. A comment after a blank line is not part of it.
+function join_stanza(stanza, kept, is_below,    name, was_started, lead_in, previous, lines, count, i) {
+    name = Stanza[stanza, "name"]
+    was_started = is_started(File, name)
+    lead_in = Line[stanza, "previous"]
+    previous = is_below ? find_last_line(kept) : kept
+    count = select_body(stanza, lines)
+    while (count && lines[count] != find_last_line(stanza)) count--
+    for (i = 1; i <= count; i++) {
+        delete_line(lines[i])
+        link_line(lines[i], previous)
+        previous = lines[i]
+    }
+    delete_stanza_header(stanza)
+    if (!was_started || is_started(File, name)) return
+    if (Line[lead_in, "keyword"] == "auto" && Line[lead_in, "words"] == name) delete_stanza_header(lead_in)
+    ensure_auto(kept)
+}
+
+# Returns the last option or hook of the stanza, or the last comment that directly follows it, or else its first line.
+function find_last_line(stanza,    lines, count, i, last) {
+    last = stanza
+    count = select_body(stanza, lines)
+    for (i = 1; i <= count; i++) {
+        if (Line[lines[i], "type"] != "comment") last = lines[i]
+        else if (Line[lines[i], "keyword"] != "" && Line[lines[i], "previous"] == last) last = lines[i]
+    }
+    return last
+}
+
+# The blank line above goes too, unless it still separates two stanzas.
+function delete_stanza_header(line,    previous, following) {
+    previous = Line[line, "previous"]
+    following = Line[line, "next"]
+    delete_line(line)
+    if (previous != File && Line[previous, "keyword"] == "" && Line[following, "keyword"] == "") unlink_line(previous)
 }
 
 # --- network/interfaces/edit_addresses.awk

@@ -5,6 +5,13 @@ undo_repositories() {
     undo_paths "$@"
 }
 
+# is_repository_excepted PATH: returns whether the description keeps the repository that has this source file or key.
+is_repository_excepted() {
+    excepted_repository=${1##*/pvegen-}
+    excepted_repository=${excepted_repository#repository-}
+    is_undo_declined "repository/${excepted_repository%.*}"
+}
+
 # undo_install [KEPT-PACKAGE...]: reports that the other packages which the step has installed or removed stay so.
 undo_install() {
     undo_entries report_staying_package "$@"

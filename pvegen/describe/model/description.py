@@ -149,6 +149,7 @@ class Ssh(Table):
     root_login: str = declare_toml_key(
         kinds.make_enum_value_type("keep", "prohibit-password", "yes"),
         'The PermitRootLogin setting of sshd. Forming a cluster sets it to yes; "keep" restores the previous value. '
+        "If you delete another value, a confirmed plan restores the one from before pvegen and pvecm. "
         "A value that would lock out the user who runs the script is left as a manual task.",
         applied_to="`PermitRootLogin` in `sshd_config`",
         example='"prohibit-password"',

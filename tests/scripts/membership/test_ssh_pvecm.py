@@ -9,8 +9,11 @@ from sandbox import Sandbox
 from sandbox.requirements import require_system
 
 from scripts.nodes import ANSWERS, Nodes, describe_plain_nodes, read_root_login_settings
+from scripts.plan_support import PLAN, make_plan
 
 pytestmark = pytest.mark.sandbox
+
+ONLY = ("--only", "root-login")
 
 
 def get_sshd_config_path(box: Sandbox) -> str:
@@ -118,3 +121,24 @@ def test_a_failed_join_is_rolled_back_completely() -> None:
         assert box.read(get_sshd_config_path(box)) == before
         # The copies of the cluster's state may be all that is left of it.
         assert box.run("ls -A /var/lib/pvegen/*").stdout.split() == ["copies"]
+
+
+@pytest.mark.weekly
+@pytest.mark.parametrize("is_remembered", [True, False], ids=["current block", "block of 0.16.0"])
+def test_deleting_root_login_restores_the_value_that_pvecm_has_overwritten(is_remembered: bool) -> None:
+    text = describe_plain_nodes("pve-9", 2, tables='[ssh]\nroot_login = "yes"\n')
+    with Nodes(text, ["pve1"], system="pve-9") as nodes:
+        box = nodes["pve1"]
+        nodes.apply("pve1").expect(0)
+        assert count_pvecm_lines(box) == 1
+        if not is_remembered:
+            box.run(f"sed -i '/^# Without ssh/d' {get_sshd_config_path(box)}").check()
+
+        nodes.rebuild(describe_plain_nodes("pve-9", 2))
+        assert "ssh/root-login # TODO by plan" in nodes.apply("pve1", *ONLY).expect(0).stdout
+        assert read_root_login_settings(box)[0] == "yes"
+        nodes.call("pve1", "verify", *ONLY).expect(1)
+        make_plan(box, *ONLY, path="/root/pve1.sh")
+        nodes.apply("pve1", *ONLY, "--plan", PLAN).expect(0)
+        assert read_root_login_settings(box)[0] == "prohibit-password"
+        nodes.call("pve1", "verify", *ONLY).expect(0)
