@@ -75,11 +75,25 @@ drop_noted_failures() {
     noted=$(list_notes failure | sed 's/.*\t//') awk -F '\t' '!index("\n" ENVIRON["noted"] "\n", "\n" $NF "\n")'
 }
 
+# shellcheck disable=SC2016 # awk text
+awk_vzdump_defaults={{ awk("jobs/vzdump_defaults") }}
+
+# list_backup_storages: prints the storages that the backup jobs name, and this node's default one.
+list_backup_storages() {
+    { query_file /etc/pve/jobs.cfg && echo && list_cron_jobs; } |
+        awk -v Defaults=/etc/vzdump.conf "$awk_vzdump_defaults$awk_sections"'
+            SectionType == "vzdump" && Key == "storage" { print Value }
+            END { print (sub(/^storage=/, "", DefaultTarget) ? DefaultTarget : "local") }'
+}
+
 # require_no_new_failures: fails on what the update broke. A node that is offline is not the fault of the update.
 require_no_new_failures() {
     failures=$(list_verify_failures | drop_expected_failures)
     # A job can fail because the node was away, and recovers only at its next run. Its storage may be a guest.
     job_failure='[[:blank:]][a-z-]+: (backup[.](last_run|stalled|missing_guest)|storage[.][a-z]+_target|replication[.]last_runs)[|]'
+    # The steps that describe or use such a storage report it too.
+    job_storage='[[:blank:]][a-z-]+: (storage[.]active|copy[.]storage|download[.]unavailable[|].*)[|]id='
+    job_storage="$job_storage($(list_backup_storages | paste -s -d '|' -))\$"
     # Another run, such as "pvegen secret" with an edited description, may have recorded its build in the meantime.
     other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
     # The node works until its next boot, which "reboot" refuses.
@@ -90,7 +104,7 @@ require_no_new_failures() {
     failed_guest='[[:blank:]]health: health[.]guest_start[|]'
     # Jobs and notifications are often paused for an update.
     pause='[[:blank:]][a-z]+: thing[.]disabled[|]'
-    tolerated="$pause|$health_fault|$failed_guest|$job_failure|$other_build|$old_zfs"
+    tolerated="$pause|$health_fault|$failed_guest|$job_failure|$job_storage|$other_build|$old_zfs"
     say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
     failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
     for offline in $(list_offline_nodes); do
