@@ -75,3 +75,15 @@ def test_the_playbook_forms_a_cluster_from_fresh_nodes(tmp_path: Path) -> None:
         # Before it joins, a node makes its key.
         assert one.stop <= two.stop and two.start >= one.stop - 1
         assert count_changes(run_playbook(workstation)) == {"mypve": 0}
+
+
+@pytest.mark.weekly
+def test_a_missing_secret_stops_no_node_but_fails_the_final_verify(tmp_path: Path) -> None:
+    with Nodes(describe_plain_nodes("pve-9", 2) + '\n[[user]]\nname = "petr@pve"\n') as nodes:
+        workstation = SSHWorkstation(nodes, tmp_path)
+        counts = run_playbook(workstation, expected_text="user/petr@pve")["mypve"]
+        assert (counts["changed"], counts["failed"]) == (2, 1)
+        nodes.agree()
+        nodes.call("pve1", "secret", "user/petr@pve", "--password-fd", "0", stdin="Sekret12\n").expect(0)
+        nodes.wait_for_replication()
+        assert count_changes(run_playbook(workstation)) == {"mypve": 0}

@@ -79,7 +79,7 @@ def test_run_confirms_the_firewall_and_lists_the_password_command_until_it_is_do
         # pve2 is up, and has not joined yet.
         assert "down" not in workstation.pvegen("run", "verify", "--node", "pve1").stdout
         done = workstation.pvegen("run", "apply")
-        assert done.returncode == 0, done.stdout + done.stderr
+        assert done.returncode == 4, done.stdout + done.stderr
         next_steps = " ".join(done.stdout.split("What to do next:")[1].split())
         password = "pvegen run secret user/petr@pve"
         assert f"run {password}" in next_steps
