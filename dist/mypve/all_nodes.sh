@@ -3677,7 +3677,9 @@ TapKind == "detail" && Finding != "" { add_detail() }
 /^      / { next }
 { end_finding() }
 TapKind == "point" && !TapIsOk { begin_result() }
-TapKind == "note" && IsWarning && sub(/^also: /, "", TapText) && !repeats_failure(TapText) { Finding = "WARNING " TapText }
+TapKind == "note" && IsWarning && sub(/^also: /, "", TapText) && !repeats_failure(TapText) {
+    Finding = "WARNING " TapText
+}
 TapKind == "note" && sub(/^closing: /, "", TapText) { Finding = TapText; IsClosing[Finding] = 1 }
 { IsWarning = TapKind == "note" && TapText == "warning" }
 TapKind == "bail" && !HasFailure { Finding = "FAILED " TapText }

@@ -2810,11 +2810,40 @@ drop_noted_failures() {
     noted=$(list_notes failure | sed 's/.*\t//') awk -F '\t' '!index("\n" ENVIRON["noted"] "\n", "\n" $NF "\n")'
 }
 
+# shellcheck disable=SC2016 # awk text
+awk_vzdump_defaults='
+# --- jobs/vzdump_defaults.awk
+# Reads the defaults of all backups on this node. Defaults is the path of vzdump.conf.
+# It follows read_vzdump_defaults and get_storage_param in PVE::VZDump.
+
+# Sets DefaultTarget to "storage=ID" or "dumpdir=PATH", and DefaultScript to the hook script, if there is one.
+function read_defaults(    line, fields, values) {
+    while ((getline line < Defaults) > 0) if (split(line, fields, /[: \t]+/) > 1) values[fields[1]] = fields[2]
+    close(Defaults)
+    DefaultScript = values["script"]
+    if ("storage" in values) DefaultTarget = "storage=" values["storage"]
+    else DefaultTarget = "dumpdir" in values ? "dumpdir=" values["dumpdir"] : "storage=local"
+}
+
+BEGIN { read_defaults() }
+'
+
+# list_backup_storages: prints the storages that the backup jobs name, and this node's default one.
+list_backup_storages() {
+    { query_file /etc/pve/jobs.cfg && echo && list_cron_jobs; } |
+        awk -v Defaults=/etc/vzdump.conf "$awk_vzdump_defaults$awk_sections"'
+            SectionType == "vzdump" && Key == "storage" { print Value }
+            END { print (sub(/^storage=/, "", DefaultTarget) ? DefaultTarget : "local") }'
+}
+
 # require_no_new_failures: fails on what the update broke. A node that is offline is not the fault of the update.
 require_no_new_failures() {
     failures=$(list_verify_failures | drop_expected_failures)
     # A job can fail because the node was away, and recovers only at its next run. Its storage may be a guest.
     job_failure='[[:blank:]][a-z-]+: (backup[.](last_run|stalled|missing_guest)|storage[.][a-z]+_target|replication[.]last_runs)[|]'
+    # The steps that describe or use such a storage report it too.
+    job_storage='[[:blank:]][a-z-]+: (storage[.]active|copy[.]storage|download[.]unavailable[|].*)[|]id='
+    job_storage="$job_storage($(list_backup_storages | paste -s -d '|' -))\$"
     # Another run, such as "pvegen secret" with an edited description, may have recorded its build in the meantime.
     other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
     # The node works until its next boot, which "reboot" refuses.
@@ -2825,7 +2854,7 @@ require_no_new_failures() {
     failed_guest='[[:blank:]]health: health[.]guest_start[|]'
     # Jobs and notifications are often paused for an update.
     pause='[[:blank:]][a-z]+: thing[.]disabled[|]'
-    tolerated="$pause|$health_fault|$failed_guest|$job_failure|$other_build|$old_zfs"
+    tolerated="$pause|$health_fault|$failed_guest|$job_failure|$job_storage|$other_build|$old_zfs"
     say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
     failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
     for offline in $(list_offline_nodes); do
@@ -6371,6 +6400,22 @@ read_section_files() {
     done
     run_query awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' \
         "$@" </dev/null
+}
+
+# list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
+# "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
+list_cron_jobs() {
+    [ -e /etc/pve/vzdump.cron ] || return 0
+    # shellcheck disable=SC2016 # perl text
+    run_query perl -ne '
+        my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
+        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
+        # What follows the command, such as a call of a monitoring URL, may be secret.
+        ($words) = $words =~ /^((?:\047[^\047]*\047|(?!\s\d>)[^;&|<>])*)/;
+        print "\t$1 $+\n" while $words =~ s/--(\S+) (?:\047([^\047]*)\047(?!\S)|(\S+))//;
+        $words =~ tr/\047//d;
+        my @guests = grep { /^\d+$/ } split /[\s,]+/, $words;
+        print "\tvmid ", join(",", @guests), "\n" if @guests' /etc/pve/vzdump.cron
 }
 
 # list_stops: prints the name of a node that is stopped, and "all_nodes" if the whole cluster is.

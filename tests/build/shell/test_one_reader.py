@@ -38,7 +38,7 @@ SOURCES = {
                 acme/acme-domains.sh acme/acme.sh objects/cluster.sh guests/references.sh
                 objects/objects.comparison.sh objects/objects.present-values.sh collections/prerequisites.sh
                 secrets/secret-command.sh exclusive/exclusive.listing.sh exclusive/deleted-objects.sh
-                collections/ha.sh objects/other_objects.awk exclusive/verdicts.awk
+                objects/other_objects.awk exclusive/verdicts.awk
                 exclusive/exclusive.effects.sh objects/objects.deleted-keys.sh collections/objects.fragment.sh""",
             HANDLES: "probe/options.awk collections/sdn.sh recovery/copies.sh update/inspect/health.sh",
             "names GRUB's files": """kernel/kernel.sh secrets/filter.runtime.sh
