@@ -54,6 +54,7 @@ if [ "$copy" = "$0" ]; then
             ${PVEGEN_RUN:+PVEGEN_RUN=yes} \
             ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
             ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
+            ${PVEGEN_ASKED:+PVEGEN_ASKED=yes} \
             ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} \
             ${PVEGEN_TERMINAL:+PVEGEN_TERMINAL="$PVEGEN_TERMINAL"} \
             ${PVEGEN_TIME:+PVEGEN_TIME="$PVEGEN_TIME"} \

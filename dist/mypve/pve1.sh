@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='73f2c2c9f6e60be8d713044aea0c17f1ebbdf942dc5917367a3edf3acba68b29'
+digest='c741806fa5fc53892cce853ff3e165f3fc93e5de3d3d925d1d7d276eda41b5f0'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -72,6 +72,7 @@ if [ "$copy" = "$0" ]; then
             ${PVEGEN_RUN:+PVEGEN_RUN=yes} \
             ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
             ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
+            ${PVEGEN_ASKED:+PVEGEN_ASKED=yes} \
             ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} \
             ${PVEGEN_TERMINAL:+PVEGEN_TERMINAL="$PVEGEN_TERMINAL"} \
             ${PVEGEN_TIME:+PVEGEN_TIME="$PVEGEN_TIME"} \

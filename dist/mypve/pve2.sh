@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bca271f5ee0246cefec711ff1fcb5fbac570b6ad53956eef373b380c7e2e9b2e'
+digest='b6c1e38df54dde0951b34c530816e9ab4b41930c07e90bc9c439f60a9cec485e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -70,6 +70,7 @@ if [ "$copy" = "$0" ]; then
             ${PVEGEN_RUN:+PVEGEN_RUN=yes} \
             ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
             ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
+            ${PVEGEN_ASKED:+PVEGEN_ASKED=yes} \
             ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} \
             ${PVEGEN_TERMINAL:+PVEGEN_TERMINAL="$PVEGEN_TERMINAL"} \
             ${PVEGEN_TIME:+PVEGEN_TIME="$PVEGEN_TIME"} \

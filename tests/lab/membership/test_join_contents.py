@@ -15,8 +15,14 @@ from lab.offboarding import Administrator
 
 pytestmark = [pytest.mark.lab, pytest.mark.real]
 
-# The lab has no ZFS. These programs answer as ZFSPoolPlugin.pm expects of an imported pool.
-ZPOOL = '#!/bin/sh\n[ "$1" != list ] || echo rpool\n'
+# The lab has no ZFS. These programs answer as for a healthy, imported pool.
+ZPOOL = """#!/bin/sh
+case $* in
+    *health,capacity*) printf 'ONLINE\\t1%%\\n' ;;
+    list*) echo rpool ;;
+    status*) printf '%s\\n' '  pool: rpool' ' state: ONLINE' 'errors: No known data errors' ;;
+esac
+"""
 ZFS_PROGRAM = """#!/bin/sh
 case $* in
     *mountpoint*) echo /rpool/data ;;
@@ -56,7 +62,7 @@ def test_a_node_with_a_foreign_key_and_another_storage_joins(tmp_path: Path) -> 
 def assert_twin_is_refused(nodes: Lab) -> None:
     nodes.call("pve1", "plan", "/root/plan").expect(2)
     assert has_script_message(nodes["pve1"].read("/root/plan"), "create.unknown", names="pve2")
-    asked = nodes.call("pve1", "apply", "--ask", tap=False, answers={"Type yes": "no"})
+    asked = nodes["pve1"].run("sh /root/pve1.sh apply --ask", answers={"Type yes": "no"}, timeout=400)
     assert has_script_message(" ".join(asked.stdout.partition("Type yes")[0].split()), "create.unknown"), str(asked)
     for options in ((), ("--plan", "/root/plan")):
         assert has_script_message(nodes.apply("pve1", *options).expect(78).stdout, "create.may_run", names="pve2")
