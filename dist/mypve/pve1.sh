@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c741806fa5fc53892cce853ff3e165f3fc93e5de3d3d925d1d7d276eda41b5f0'
+digest='458529cbef21e25551ed7108063c3e29ad64ffa461820c133406fe6b0878be5e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -8477,7 +8477,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 9e4220831239ca192e8552e8deac3a1dbb5f67dffa1f9a588d843aaaf30ffba8
+# RUNTIME 0.17.0 etcnet bb448f76d50e6a6738e8d4322b11060ba08a72790fc204c3cf29b488be2e62b0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -19884,9 +19884,22 @@ refuse_other_members() {
 
 # need_member_address PRESENT DESCRIBED: requires that this member keeps its address.
 need_member_address() {
+    if is_old_hosts_address "$1" "$2"; then
+        need_failed --fault "cluster.old_address|address=$1" "pve-cluster has started with an old address from /etc/hosts, which this node does not have: $1" \
+            "Make sure that /etc/hosts gives $node the address $2. Then run: systemctl restart pve-cluster"
+        return 0
+    fi
     need --fault "cluster.address|cluster=$cluster|address=$1" "this node has the address $1 in cluster $cluster, which differs from the description" \
         "this node has the address $1 in cluster $cluster" "The description says $2. Describe the current address (IPv4: in address or hosts_address; IPv6: in address6 or addresses), or change it with the steps of change.sh. pvegen apply prints them; without SSH, run on your workstation: pvegen diff --runbook change" \
         test "$1" = "$2"
+}
+
+# is_old_hosts_address PRESENT DESCRIBED: returns whether the node has only the described address, and corosync does not
+# use the other. pmxcfs resolves the node's name once, when it starts (lookup_node_ip in pmxcfs.c).
+is_old_hosts_address() {
+    if [ "$1" = "$2" ] || is_word "$1" "$(printf '%s' "${corosync_links:-}" | tr '\n' ' ')"; then return 1; fi
+    present_addresses=$(ip -o address show | awk '{ sub("/.*", "", $4); printf "%s ", $4 }')
+    is_word "$2" "$present_addresses" && ! is_word "$1" "$present_addresses"
 }
 
 # Advice for a node that has been removed from its cluster.

@@ -109,8 +109,21 @@ refuse_other_members() {
 
 # need_member_address PRESENT DESCRIBED: requires that this member keeps its address.
 need_member_address() {
+    if is_old_hosts_address "$1" "$2"; then
+        need_failed {{ fault("cluster.old_address", address=v("$1")) }} \
+            {{ m("cluster.old_address_do", node=v("$node"), wanted=v("$2")) }}
+        return 0
+    fi
     need {{ check("cluster.address", cluster=v("$cluster"), address=v("$1")) }} {{ m("cluster.address_do", wanted=v("$2")) }} \
         test "$1" = "$2"
+}
+
+# is_old_hosts_address PRESENT DESCRIBED: returns whether the node has only the described address, and corosync does not
+# use the other. pmxcfs resolves the node's name once, when it starts (lookup_node_ip in pmxcfs.c).
+is_old_hosts_address() {
+    if [ "$1" = "$2" ] || is_word "$1" "$(printf '%s' "${corosync_links:-}" | tr '\n' ' ')"; then return 1; fi
+    present_addresses=$(ip -o address show | awk '{ sub("/.*", "", $4); printf "%s ", $4 }')
+    is_word "$2" "$present_addresses" && ! is_word "$1" "$present_addresses"
 }
 
 # Advice for a node that has been removed from its cluster.

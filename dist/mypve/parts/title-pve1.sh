@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c741806fa5fc53892cce853ff3e165f3fc93e5de3d3d925d1d7d276eda41b5f0'
+digest='458529cbef21e25551ed7108063c3e29ad64ffa461820c133406fe6b0878be5e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

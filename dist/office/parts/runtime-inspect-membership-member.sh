@@ -112,9 +112,22 @@ refuse_other_members() {
 
 # need_member_address PRESENT DESCRIBED: requires that this member keeps its address.
 need_member_address() {
+    if is_old_hosts_address "$1" "$2"; then
+        need_failed --fault "cluster.old_address|address=$1" "pve-cluster has started with an old address from /etc/hosts, which this node does not have: $1" \
+            "Make sure that /etc/hosts gives $node the address $2. Then run: systemctl restart pve-cluster"
+        return 0
+    fi
     need --fault "cluster.address|cluster=$cluster|address=$1" "this node has the address $1 in cluster $cluster, which differs from the description" \
         "this node has the address $1 in cluster $cluster" "The description says $2. Describe the current address (IPv4: in address or hosts_address; IPv6: in address6 or addresses), or change it with the steps of change.sh. pvegen apply prints them; without SSH, run on your workstation: pvegen diff --runbook change" \
         test "$1" = "$2"
+}
+
+# is_old_hosts_address PRESENT DESCRIBED: returns whether the node has only the described address, and corosync does not
+# use the other. pmxcfs resolves the node's name once, when it starts (lookup_node_ip in pmxcfs.c).
+is_old_hosts_address() {
+    if [ "$1" = "$2" ] || is_word "$1" "$(printf '%s' "${corosync_links:-}" | tr '\n' ' ')"; then return 1; fi
+    present_addresses=$(ip -o address show | awk '{ sub("/.*", "", $4); printf "%s ", $4 }')
+    is_word "$2" "$present_addresses" && ! is_word "$1" "$present_addresses"
 }
 
 # Advice for a node that has been removed from its cluster.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bf3e27ec82ddac39eda4384b9b0f5b910cfcce623b6bf540f90cd79ec5a4b461'
+digest='67ca823395db14acd1e2daaf0ab84b0a41d1ea1f2aae2967fadaaa8ae82da9a5'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

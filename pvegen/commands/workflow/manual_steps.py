@@ -22,7 +22,9 @@ def find_blocking_change(deployment: Deployment, planned: Session) -> ManualChan
     # Without a failed requirement, the script has not got far enough to know that it is on the right machine.
     if deployment.request.step or not all(name in receipts and receipts[name].failures for name in refused):
         return None
-    if any(map(tasks.would_revert_changes, receipts.values())):
+    if any(
+        tasks.would_revert_changes(receipt) or tasks.has_old_hosts_address(receipt) for receipt in receipts.values()
+    ):
         return None
 
     change = planned.find_manual_change()

@@ -17,6 +17,7 @@ UNCONFIRMED_RETURN = "returns.unconfirmed"
 MISSING_SECRET = "secret.missing"
 OTHER_BUILD = ("build.other", "build.unrecorded")
 MORE_MEMBERS = "cluster.more_members"
+OLD_HOSTS_ADDRESS = "cluster.old_address"
 NO_QUORUM = "quorum.missing"
 PENDING_REVOCATION = "need.revocation"
 REPAIRS = (
@@ -55,6 +56,11 @@ def would_revert_changes(receipt: Receipt) -> bool:
 def has_unconfirmed_return(receipt: Receipt) -> bool:
     """Return whether the script refused to restore removed access only because no person has confirmed its plan."""
     return UNCONFIRMED_RETURN in map(receipt.message_ids.get, receipt.failures)
+
+
+def has_old_hosts_address(receipt: Receipt) -> bool:
+    """Return whether the cluster knows the node by an old address from /etc/hosts. That is no change of its address."""
+    return OLD_HOSTS_ADDRESS in map(receipt.message_ids.get, receipt.failures)
 
 
 def waits_for_members_to_leave(receipt: Receipt) -> bool:

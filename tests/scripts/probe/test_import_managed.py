@@ -46,7 +46,7 @@ def import_node(box: Sandbox, *host_tables: str) -> ImportedDescription:
     return found
 
 
-def test_an_import_keeps_the_logins_and_services_and_warns_of_the_files() -> None:
+def test_an_import_keeps_the_logins_services_and_files() -> None:
     hosts = "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n"
     with Sandbox("pve-9", "pve1", files={"/etc/hosts": hosts}) as box:
         box.run("systemctl start pve-cluster pveproxy; pvecm updatecerts --force")
@@ -54,9 +54,8 @@ def test_an_import_keeps_the_logins_and_services_and_warns_of_the_files() -> Non
         box.put(support.PLACE, support.build(DESCRIPTION)["pve1"])
         support.run(box, "apply").expect(0)
         found = import_node(box)
-        assert len(found.warnings) == 2 and "/etc/motd" in found.warnings[1] and '"eve"' not in found.text
-        pending = [line for line in support.run(box, "check").expect(2).stdout.splitlines() if "# TODO" in line]
-        assert pending and all("/etc/motd" in line for line in pending if line.startswith(" "))
+        assert found.warnings == [] and '"file/etc/motd"' in found.text and '"eve"' not in found.text
+        support.run(box, "check").expect(0)
 
         # These logins cannot be described, and a plan must not remove them.
         box.run(f"echo '{OTHER}' >/root/.ssh/authorized_keys2 && usermod -e 2001-01-01 -G sudo eve").check()

@@ -176,6 +176,18 @@ def test_a_member_of_another_cluster_or_with_another_address_is_refused(shell: S
     assert_node_outcomes(shell, 'need_own_cluster "$own_address"', table, setup="phase=need")
 
 
+def test_an_old_address_from_the_hosts_file_is_told_apart_from_a_changed_one(shell: ShellRunner) -> None:
+    setup = "phase=need corosync_links='pve1 0 10.0.0.1'\n" + printing("ip", "2: vmbr0 inet 10.0.0.1/24")
+    changed = Outcome(78, "", "cluster.address_failed")
+    table = {
+        "": Outcome(78, "", "cluster.old_address"),
+        "corosync_links='pve1 0 10.0.0.77'": changed,
+        printing("ip", "2: vmbr0 inet 10.0.0.1/24\n2: vmbr0 inet 10.0.0.77/24"): changed,
+        printing("ip", "2: vmbr0 inet 10.0.0.9/24"): changed,
+    }
+    assert_node_outcomes(shell, "need_member_address 10.0.0.77 10.0.0.1", table, setup=setup)
+
+
 def test_a_member_may_be_known_by_any_described_ipv6_address(shell: ShellRunner) -> None:
     write_member_files(shell)
     table = {
@@ -184,7 +196,8 @@ def test_a_member_may_be_known_by_any_described_ipv6_address(shell: ShellRunner)
         printing("get_member_address", "fd00:7::1"): Outcome(),
         printing("get_member_address", "fd00::11"): Outcome(78, "", "cluster.address_failed"),
     }
-    assert_node_outcomes(shell, "need_own_cluster 10.0.0.1 fd00::1 fd00:7::1", table, setup="phase=need")
+    setup = "phase=need\n" + printing("ip", "2: vmbr0 inet6 fd00::11/64")
+    assert_node_outcomes(shell, "need_own_cluster 10.0.0.1 fd00::1 fd00:7::1", table, setup=setup)
 
 
 def test_pmxcfs_needs_an_empty_mount_point_and_its_log(shell: ShellRunner) -> None:

@@ -343,6 +343,7 @@ def test_a_cleanup_does_not_block_the_apply(site: Site, monkeypatch: pytest.Monk
         (report_failure(), ("pve4",), False),
         (report_failure(tasks.MORE_MEMBERS), ("pve4",), True),
         (report_failure(tasks.OLDER_SCRIPT), (), False),
+        (report_failure(tasks.OLD_HOSTS_ADDRESS), (), False),
         ([], (), False),
         (None, (), False),
     ],
