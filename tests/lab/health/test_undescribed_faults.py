@@ -101,13 +101,12 @@ def test_a_fault_fails_until_its_repair(nodes: CephLab, damage: str, fault: str,
 
 
 def test_a_replication_job_that_keeps_failing_fails(nodes: CephLab) -> None:
-    """Its guest gets a disk on a ZFS storage whose pool does not exist."""
+    """The lab has no ZFS, and a job for a diskless guest fails at each run."""
     node = nodes["pve1"]
-    guest(nodes, "pve1", 101, "scsi0: tank:vm-101-disk-0\n", memory=64, start=False)
-    node.run("printf '\\nzfspool: tank\\n\\tpool tank\\n' >>/etc/pve/storage.cfg").check()
-    node.run("pvesr create-local-job 101-0 pve2").check()
+    node.run("printf 'local: 100-0\\n\\ttarget pve2\\n\\tschedule yearly\\n' >/etc/pve/replication.cfg").check()
+    assert list_faults(nodes) == []
     for _ in range(3):
-        node.run("pvesr run --id 101-0", timeout=120)
-    assert "replication.last_runs" in list_faults(nodes)
-    node.run("pvesr delete 101-0 --force && rm /etc/pve/qemu-server/101.conf && pvesm remove tank").check()
+        node.run("pvesr run --id 100-0", timeout=120)
+    assert list_faults(nodes) == ["replication.last_runs"]
+    node.run("pvesr disable 100-0").check()
     assert list_faults(nodes) == []
