@@ -17,8 +17,8 @@ TRUE_REMARKS = {
     "mirror.snapshot": ("packages.omitted",),
     "packages.proxy": ("thing.others",),
     "nodes.[23]": ("join.storage_kept",),
-    # The first node cannot log in to the others.
-    "access.console nodes.[23]": ("create.unknown",),
+    # The first node cannot log in to the others, and the workstation's key is undescribed.
+    "access.console nodes.[23]": ("create.unknown", "join.keys_left_out"),
     # The sandbox has no journal that names the key of a login.
     "access.ssh nodes.[23]": ("join.keys_kept",),
     "join.api": ("join.links_untested",),
