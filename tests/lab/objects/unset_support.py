@@ -10,7 +10,7 @@ SERVER = "http://127.0.0.1:8081"
 FINGERPRINT = ":".join(["AB"] * 32)
 # Each table's header and the keys that stay, and the keys that are first set and then unset.
 TABLES = {
-    "[node.firewall]": "ndp = true\nlog_level_in = 'info'",
+    "[node.firewall]\nlog_level_out = 'info'": "ndp = true\nlog_level_in = 'info'",
     "[firewall]\nmanagement = ['10.0.0.0/24']\nenable = false": "policy_out = 'DROP'",
     "[datacenter]\nmigration_network = '10.0.0.0/24'": """
         migration_type = 'insecure'\nreplication_type = 'insecure'\nreplication_network = '10.0.0.0/24'
