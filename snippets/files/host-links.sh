@@ -30,14 +30,18 @@ want_no_host_file() {
     if is_there "$1"; then
         if report_displacement_obstacle "$1"; then return 0; fi
         require_twice need_displaceable "$1"
-        removal_how={{ m("file.remove") }}
-    elif may_be_created_earlier "$1"; then
-        removal_how={{ m("files.remove_if_created") }}
-    else
+        if postpone_hook absent "${on_change:--}" "$1"; then return 0; fi
+    elif ! may_be_created_earlier "$1"; then
         if [ "$phase" = want ]; then same {{ m("file.absent", path=v("$1")) }}; fi
         record_follow_up "$1"
         return 0
     fi
+    remove_unwanted_file "$1"
+}
+
+# remove_unwanted_file PATH: handles the removal as a change, or tests its requirements.
+remove_unwanted_file() {
+    if is_there "$1"; then removal_how={{ m("file.remove") }}; else removal_how={{ m("files.remove_if_created") }}; fi
     provide change "$1"
     if [ "$phase" = want ]; then
         touched="$touched $on_change"

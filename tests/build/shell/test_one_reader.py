@@ -33,7 +33,8 @@ SOURCES = {
                 collections/ha-guests.sh collections/replication-jobs.sh secrets/notification-secrets.sh
                 membership/joining.sh objects/objects.values.sh storage/storage-health.sh health/health.sh
                 acme/acme-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh {CHANGE}/replication.sh pvegen/probe/probe.sh
-                firewall/firewall.traffic.sh objects/dropped.runtime.sh objects/dropped.awk jobs/backup-results.sh""",
+                firewall/firewall.traffic.sh objects/dropped.runtime.sh objects/dropped.awk jobs/backup-results.sh
+                files/hooks.host.sh""",
             "names objects by their file, for cluster_values": """acme/acme-credentials.sh
                 acme/acme-domains.sh acme/acme.sh objects/cluster.sh guests/references.sh
                 objects/objects.comparison.sh objects/objects.present-values.sh collections/prerequisites.sh
