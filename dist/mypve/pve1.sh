@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='458529cbef21e25551ed7108063c3e29ad64ffa461820c133406fe6b0878be5e'
+digest='873b060f00f1cdc03bfc93e13a6ffa31f7cd26af23784f1e48e36194f8911b89'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -8374,25 +8374,6 @@ read_sections() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_cron_jobs 6a4e27d34bb8234766c86247cbc8fe62d32136748cb1355facfc70b9aab4f011
-
-# list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
-# "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
-list_cron_jobs() {
-    [ -e /etc/pve/vzdump.cron ] || return 0
-    # shellcheck disable=SC2016 # perl text
-    run_query perl -ne '
-        my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
-        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
-        # What follows the command, such as a call of a monitoring URL, may be secret.
-        ($words) = $words =~ /^((?:\047[^\047]*\047|(?!\s\d>)[^;&|<>])*)/;
-        print "\t$1 $+\n" while $words =~ s/--(\S+) (?:\047([^\047]*)\047(?!\S)|(\S+))//;
-        $words =~ tr/\047//d;
-        my @guests = grep { /^\d+$/ } split /[\s,]+/, $words;
-        print "\tvmid ", join(",", @guests), "\n" if @guests' /etc/pve/vzdump.cron
-}
-
-# ---------------------------------------------------------------------------
 # CHAPTER shared-read_storages d50910095a01b6c43f8b40b5018e8a0b267ebf793386a5e02c85832bcd70646f
 
 # read_storages: prints the records of parse_storages for this cluster.
@@ -8477,7 +8458,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet bb448f76d50e6a6738e8d4322b11060ba08a72790fc204c3cf29b488be2e62b0
+# RUNTIME 0.17.0 etcnet 84c15ab1b9588d103abeb41e9241458361ce4be09a67620849dfaee482429f4a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13396,6 +13377,7 @@ run_steps() {
     for absent_step in $absent_steps; do
         if step "$absent_step" 'undo what is no longer described'; then undo_whole_step; fi
     done
+    finish_waiting_hooks
 }
 
 # stop_for_records: stops the run because the store's lists cannot be read. That must not pass for "nothing to undo".
@@ -16375,11 +16357,133 @@ describe_remove_access() {
     print_change_difference
 }
 
-# --- Hook scripts of backup jobs
+# --- Hook scripts. A backup job fails without its hook (run_hook_script in PVE::VZDump), so no run removes a file that
+# a job names. Jobs change after files, so such a file waits until all steps have run.
+#
+# $waiting_hooks has a line "undone|absent SERVICE PATH" for each: one that is no longer described, or that is described
+# as absent.
+
+# find_undone_hooks KEPT-KEY...: sets $undone_hooks to the files that the step would remove, but that must wait.
+find_undone_hooks() {
+    undone_hooks='' kept_file_keys=$*
+    if [ "$step" != files ] || [ "$phase" != want ]; then return 0; fi
+    for_each_line add_undone_hook "$(list_gone_paths "$@")"
+}
+
+# add_undone_hook 'SERVICE PATH': adds the path to $undone_hooks if it is one of them.
+add_undone_hook() {
+    if is_there "$state_dir/first${1#* }" || is_path_excepted "${1#* }"; then return 0; fi
+    if postpone_hook undone "${1%% *}" "${1#* }"; then undone_hooks="$undone_hooks ${1#* }"; fi
+}
+
+# postpone_hook undone|absent SERVICE PATH: returns whether a job names the file, which then waits. A rollback changes
+# no job, so it reports the file at once.
+postpone_hook() {
+    if [ "$phase" != want ] || [ ! -f "$3" ] || [ ! -x "$3" ]; then return 1; fi
+    hook_jobs=$(list_jobs_with_hook "$3") || hook_jobs=unknown
+    if [ -z "$hook_jobs" ]; then return 1; fi
+    if [ "$call" = rollback ]; then
+        report_used_hook "$3" "$hook_jobs"
+    else
+        waiting_hooks=${waiting_hooks:-}$*$line_break
+    fi
+}
+
+# list_jobs_with_hook PATH: prints "job/ID own|inherited" for each backup job of this node that needs the file, also
+# through a link. Fails if the jobs cannot be read.
+list_jobs_with_hook() {
+    hooks_of_jobs=$(query_file /etc/pve/jobs.cfg && list_cron_jobs) || return 1
+    real_hook_path=$(readlink -f "${1%/*}/")/${1##*/}
+    printf '%s\n' "$hooks_of_jobs" | default=$(print_default_hook) awk -v node="$node" "$awk_sections"'
+        SectionType == "vzdump" { is_job[SectionId]; option[SectionId, Key] = Value }
+        END {
+            for (id in is_job) {
+                if (option[id, "node"] != "" && option[id, "node"] != node) continue
+                if (option[id, "script"] != "") print "job/" id, "own", option[id, "script"]
+                else if (ENVIRON["default"] != "") print "job/" id, "inherited", ENVIRON["default"]
+            }
+        }' | sort | while read -r hook_job hook_origin hook_path; do
+        if [ "$hook_path" = "$1" ] || [ "$(readlink -f "$hook_path")" = "$real_hook_path" ]; then
+            printf '%s\n' "$hook_job $hook_origin"
+        fi
+    done
+}
 
 # print_default_hook: prints the hook of the jobs that have none of their own (new in PVE::VZDump).
 print_default_hook() {
     query_file /etc/vzdump.conf | sed -n 's/^script:[[:space:]]*\(.*[^[:space:]]\).*/\1/p' | tail -n 1
+}
+
+# finish_waiting_hooks: removes the files that no job names any longer, and reports the others.
+finish_waiting_hooks() {
+    set -- "${waiting_hooks:-}"
+    waiting_hooks=''
+    if [ -z "$1" ] || ! step files 'files and former hook scripts'; then return 0; fi
+    for_each_line finish_waiting_hook "${1%"$line_break"}"
+    reload_after_files
+}
+
+# finish_waiting_hook 'undone|absent SERVICE PATH': does that for one file.
+finish_waiting_hook() {
+    # shellcheck disable=SC2086 # split into words on purpose
+    set -- $1
+    hook_jobs=$(list_jobs_with_hook "$3") || return 0 # the failed query is reported
+    if [ "$call" = check ]; then hook_jobs=$(printf '%s\n' "$hook_jobs" | select_unchanged_hook_jobs "$3"); fi
+    if [ -n "$hook_jobs" ]; then
+        report_used_hook "$3" "$hook_jobs"
+    elif is_following_plan && ! printf '%s\n' "${approved_plan:-}" | grep -q -x -F -e "change files file $3"; then
+        report_waiting_removal "$3" 'remove: no longer described' --fault "undo.path|path=$3" "$3 is no longer described, but has not been restored"
+    elif [ "$1" = absent ]; then
+        on_change "${2#-}"
+        remove_unwanted_file "$3"
+    else
+        other_file_keys="$kept_file_keys $(list_unrelated_file_keys "$3")" || stop_for_records
+        # shellcheck disable=SC2086 # split into words on purpose
+        undo_paths $other_file_keys
+        # shellcheck disable=SC2086 # split into words on purpose
+        undo_other_commands $other_file_keys
+    fi
+}
+
+# select_unchanged_hook_jobs PATH <JOBS: prints the lines of list_jobs_with_hook that will still hold after the apply.
+select_unchanged_hook_jobs() {
+    while read -r hook_job hook_origin; do
+        case ${described_job_options:-}$line_break in
+            *"$line_break$hook_job script:=$1$line_break"*) ;;
+            *"$line_break$hook_job script:="*) continue ;;
+            *"$line_break$hook_job node=$node$line_break"*) will_keep_hook "$1" || continue ;;
+            *"$line_break$hook_job node="*) continue ;;
+            *"$line_break$hook_job "*) will_keep_hook "$1" || continue ;;
+            *) ! is_deleted_job "$hook_job" && will_keep_hook "$1" || continue ;;
+        esac
+        if [ -n "$hook_job" ]; then printf '%s\n' "$hook_job $hook_origin"; fi
+    done
+}
+
+# will_keep_hook PATH: returns whether $hook_job, which has no described hook, will still use this one.
+will_keep_hook() {
+    case ${described_job_options:-}$line_break in
+        *"$line_break$hook_job unset:script$line_break"*) [ "$(print_default_hook)" = "$1" ] || return 1 ;;
+        *) if [ "$hook_origin" = own ]; then return 0; fi ;;
+    esac
+    ! will_provide change /etc/vzdump.conf && ! will_provide original /etc/vzdump.conf
+}
+
+# is_deleted_job job/ID: returns whether a script has applied this undescribed job, so that a complete plan removes it.
+is_deleted_job() {
+    [ -z "$only$from" ] && read_described_lines object | grep -q -x -F -e "$1"
+}
+
+# list_unrelated_file_keys PATH: prints the recorded paths other than this one and its directories.
+list_unrelated_file_keys() {
+    recorded_file_keys=$(list_gone_paths | sed 's/^[^ ]* //' && list_gone_entries | sed 's/[ |].*//') || return 1
+    printf '%s\n' "$recorded_file_keys" | path=$1/ awk 'index(ENVIRON["path"], $0 "/") != 1'
+}
+
+# report_used_hook PATH JOBS: reports the file that stays.
+report_used_hook() {
+    actual=$(printf '%s\n' "$2" | sed 's/ own$//; s| inherited$| (/etc/vzdump.conf)|' | paste -s -d ' ' -)
+    leave_to_people --fault "hook.used|path=$1" "$1 is not removed, because a backup job still names it as its hook" "$1" 'unset the job'\''s hook, or describe the file again' 'Write unset = ["script"] in the [[backup]] of the job, or give it another script. If the job inherits the hook, delete it in /etc/vzdump.conf. To keep the hook, describe the file again.' false
 }
 
 # --- Undoing what the command of a [[file]] has produced: it runs again after the file is restored or removed.
@@ -17081,6 +17185,9 @@ undo_apt_files() {
 undo_other_files() {
     if [ "$step" = files ]; then undo_other_lines "$@"; fi
     undo_entries undo_file_entry "$@"
+    find_undone_hooks "$@"
+    # shellcheck disable=SC2086 # split into words on purpose
+    set -- "$@" $undone_hooks
     undo_paths "$@"
     undo_other_commands "$@"
 }
@@ -27546,6 +27653,22 @@ read_section_files() {
     done
     run_query awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' \
         "$@" </dev/null
+}
+
+# list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
+# "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
+list_cron_jobs() {
+    [ -e /etc/pve/vzdump.cron ] || return 0
+    # shellcheck disable=SC2016 # perl text
+    run_query perl -ne '
+        my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
+        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
+        # What follows the command, such as a call of a monitoring URL, may be secret.
+        ($words) = $words =~ /^((?:\047[^\047]*\047|(?!\s\d>)[^;&|<>])*)/;
+        print "\t$1 $+\n" while $words =~ s/--(\S+) (?:\047([^\047]*)\047(?!\S)|(\S+))//;
+        $words =~ tr/\047//d;
+        my @guests = grep { /^\d+$/ } split /[\s,]+/, $words;
+        print "\tvmid ", join(",", @guests), "\n" if @guests' /etc/pve/vzdump.cron
 }
 
 # print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized

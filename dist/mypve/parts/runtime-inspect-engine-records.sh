@@ -49,6 +49,7 @@ run_steps() {
     for absent_step in $absent_steps; do
         if step "$absent_step" 'undo what is no longer described'; then undo_whole_step; fi
     done
+    finish_waiting_hooks
 }
 
 # stop_for_records: stops the run because the store's lists cannot be read. That must not pass for "nothing to undo".

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='458529cbef21e25551ed7108063c3e29ad64ffa461820c133406fe6b0878be5e'
+digest='873b060f00f1cdc03bfc93e13a6ffa31f7cd26af23784f1e48e36194f8911b89'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

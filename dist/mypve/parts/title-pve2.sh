@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e538df93aa82bead55fb16ed116e99b3f6a4519fab5246a87e8b3f48778abff1'
+digest='88b5d1f61442061f70315710134fcc4b6aeb8c31f7a99271898d77ad8b9b03e9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -21,6 +21,9 @@ undo_apt_files() {
 undo_other_files() {
     if [ "$step" = files ]; then undo_other_lines "$@"; fi
     undo_entries undo_file_entry "$@"
+    find_undone_hooks "$@"
+    # shellcheck disable=SC2086 # split into words on purpose
+    set -- "$@" $undone_hooks
     undo_paths "$@"
     undo_other_commands "$@"
 }

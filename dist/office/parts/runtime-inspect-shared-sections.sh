@@ -37,6 +37,22 @@ read_section_files() {
         "$@" </dev/null
 }
 
+# list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
+# "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
+list_cron_jobs() {
+    [ -e /etc/pve/vzdump.cron ] || return 0
+    # shellcheck disable=SC2016 # perl text
+    run_query perl -ne '
+        my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
+        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
+        # What follows the command, such as a call of a monitoring URL, may be secret.
+        ($words) = $words =~ /^((?:\047[^\047]*\047|(?!\s\d>)[^;&|<>])*)/;
+        print "\t$1 $+\n" while $words =~ s/--(\S+) (?:\047([^\047]*)\047(?!\S)|(\S+))//;
+        $words =~ tr/\047//d;
+        my @guests = grep { /^\d+$/ } split /[\s,]+/, $words;
+        print "\tvmid ", join(",", @guests), "\n" if @guests' /etc/pve/vzdump.cron
+}
+
 # print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
 # spaces.
 print_section() {

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ce12099fc6863d3d13692dce47299e2dba7627024b9dc87868a325b1576fdadb'
+digest='a52eb471409b82a804d40c299df1edb8ca6731cad22f0c8b8f603ade55636aab'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
