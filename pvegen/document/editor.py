@@ -11,7 +11,7 @@ from typing import Any
 
 from tree_sitter import Node
 
-from pvegen.document.positions import parse_syntax_tree, split_dotted_key
+from pvegen.document.positions import collect_comments, parse_syntax_tree, split_dotted_key
 from pvegen.document.source import Path
 from pvegen.document.toml import format_toml_value
 
@@ -19,6 +19,8 @@ from pvegen.document.toml import format_toml_value
 _ALIGNED_COMMENT = re.compile(rb"  +(?=#)")
 # Comment lines that an empty line or the end of the text follows. They belong to the table above them.
 _COMMENTS_BEFORE_GAP = re.compile(rb"([ \t]*#.*\n)+(?=\n|\Z)")
+# The text from the end of an element to its comma. The syntax tree lacks the trailing comma of an inline table.
+_UP_TO_COMMA = re.compile(rb"(?:\s|#.*)*+(?=,)")
 
 
 class TomlEditor:
@@ -117,9 +119,9 @@ class TomlEditor:
         keys = (self._pairs[prefix] for prefix in _list_prefixes(_normalize(path)) if prefix in self._pairs)
         outermost = next(keys)
         position, indent = self._find_line_start(outermost.start_byte), self._get_indent(outermost)
-        comments = _list_comments(self._root)
+        comments = collect_comments(self.text).values()
         self.delete(path)
-        remaining = Counter(_list_comments(self._root))
+        remaining = Counter(collect_comments(self.text).values())
         deleted = (Counter(comments) - remaining).elements()
         self._insert(position, "".join(f"{indent}{comment}\n" for comment in deleted))
         self._commit()
@@ -141,6 +143,7 @@ class TomlEditor:
 
     def _index(self) -> None:
         self._root = parse_syntax_tree(self._data.decode())
+        self._comments: dict[int, str] | None = None
         self._sections: dict[Path, Node] = {}
         self._last_sections: dict[Path, Node] = {}  # the last section at or below each path
         self._pairs: dict[Path, Node] = {}
@@ -259,10 +262,12 @@ class TomlEditor:
 
     def _is_comment_line(self, start: int) -> bool:
         """Return whether a line has only a comment. A line of a multi-line string can start with `#` too."""
-        end = self._find_line_end(start)
-        first = end - len(self._data[start:end].lstrip(b" \t"))
-        node = self._root.descendant_for_byte_range(first, first + 1)
-        return node is not None and node.type == "comment"
+        line = self._data[start : self._find_line_end(start) - 1].decode().lstrip(" \t")
+        if not line.startswith("#"):
+            return False
+        if self._comments is None:
+            self._comments = collect_comments(self.text)
+        return self._comments.get(self._data.count(b"\n", 0, start)) == line
 
     def _list_movable_spans(self, path: Path) -> list[tuple[int, int]]:
         """Return the span of a table. An inline table on its own lines also has the comments above and after it."""
@@ -271,7 +276,8 @@ class TomlEditor:
         node = self._values[path]
         if not self._has_own_lines(node):
             return [node.byte_range]
-        end = (_find_comma(node) or node).end_byte
+        comma = self._find_comma(node)
+        end = comma + 1 if comma else node.end_byte
         above = self._find_comments_above(node), self._find_line_start(node.start_byte)
         return [node.byte_range, above, (end, self._find_line_end(end))]
 
@@ -293,7 +299,7 @@ class TomlEditor:
             self._insert(parent.start_byte + 1, ", ".join(texts))
         elif not self._has_own_lines(last):
             self._insert(last.end_byte, f", {', '.join(texts)}")
-        elif _find_comma(last):
+        elif self._find_comma(last):
             self._insert(self._find_line_end(last.end_byte), f"{self._join_as_lines(texts, last)},\n")
         else:
             self._insert(last.end_byte, ",")
@@ -308,11 +314,11 @@ class TomlEditor:
         assert node.parent
         start, end = node.byte_range
         earlier_commas = [child for child in node.parent.children if child.type == "," and child.start_byte < start]
-        if comma := _find_comma(node):
-            rest = self._data[comma.end_byte :].lstrip(b" \t")
+        if comma := self._find_comma(node):
+            rest = self._data[comma + 1 :].lstrip(b" \t")
             if rest.startswith(b"\n"):
                 start = len(self._data[:start].rstrip(b" \t"))
-            self._replace(start, len(self._data) - len(rest), self._data[end : comma.start_byte].lstrip(b" \t"))
+            self._replace(start, len(self._data) - len(rest), self._data[end:comma].lstrip(b" \t"))
         elif earlier_commas:
             self._replace(
                 earlier_commas[-1].start_byte, end, self._data[earlier_commas[-1].end_byte : start].rstrip(b" \t")
@@ -324,7 +330,12 @@ class TomlEditor:
         """Return whether an element shares its lines only with its comma and a comment."""
         before = self._data[self._find_line_start(node.start_byte) : node.start_byte]
         after = self._data[node.end_byte : self._find_line_end(node.end_byte)].partition(b"#")[0]
-        return not before.strip() and after.strip() == (b"," if _find_comma(node) else b"")
+        return not before.strip() and after.strip() == (b"," if self._find_comma(node) else b"")
+
+    def _find_comma(self, element: Node) -> int | None:
+        """Return the position of the comma that follows an element."""
+        gap = _UP_TO_COMMA.match(self._data, element.end_byte)
+        return gap.end() if gap else None
 
     # --- Bytes
 
@@ -376,20 +387,6 @@ def _list_elements(node: Node) -> list[Node]:
     if node.type == "array":
         return [child for child in node.named_children if child.type != "comment"]
     return [child for child in node.children if child.type == "pair"]
-
-
-def _list_comments(node: Node) -> list[str]:
-    if node.type == "comment":
-        return [(node.text or b"").decode()]
-    return [comment for child in node.children for comment in _list_comments(child)]
-
-
-def _find_comma(element: Node) -> Node | None:
-    """Return the comma that follows an element."""
-    following = element.next_sibling
-    while following and following.type == "comment":
-        following = following.next_sibling
-    return following if following and following.type == "," else None
 
 
 def _normalize(path: Path) -> Path:

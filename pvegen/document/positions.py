@@ -1,10 +1,14 @@
 """Finds the position of each key and value in a TOML text. tomllib returns values without positions."""
 
+import re
 import tomllib
+from bisect import bisect_right
 from collections.abc import Iterator
 
 import tree_sitter_toml
 from tree_sitter import Language, Node, Parser
+
+from pvegen.document.toml import ESCAPE, scan_tokens
 
 Path = tuple[str | int, ...]
 """The keys and array indexes that lead to a value, such as ("node", 0, "name")."""
@@ -22,7 +26,7 @@ def index_key_positions(text: str) -> Index:
     Rows count from 0, and columns are in bytes. A table's value position is its header. For a repeated key, the first
     occurrence is used.
     """
-    return _PositionIndexer().build_index(text)
+    return _PositionIndexer(text).build_index()
 
 
 def find_repeated_key(text: str) -> tuple[Path, Span, Span] | None:
@@ -30,8 +34,8 @@ def find_repeated_key(text: str) -> tuple[Path, Span, Span] | None:
 
     Return (its key path, the position of the repetition, the position of the original).
     """
-    indexer = _PositionIndexer()
-    index = indexer.build_index(text)
+    indexer = _PositionIndexer(text)
+    index = indexer.build_index()
     if not indexer.repeats:
         return None
     path, repetition = indexer.repeats[0]
@@ -41,32 +45,63 @@ def find_repeated_key(text: str) -> tuple[Path, Span, Span] | None:
 
 def collect_comments(text: str) -> dict[int, str]:
     """Return the comments of a TOML text, indexed by row."""
-    comments, todo = {}, [parse_syntax_tree(text)]
-    while todo:
-        node = todo.pop()
-        if node.type == "comment":
-            comments[node.start_point[0]] = (node.text or b"").decode()
-        todo += node.children
+    comments, row = {}, 0
+    for token, _ in scan_tokens(text):
+        if token[0].startswith("#"):
+            comments[row] = token[0]
+        row += token[0].count("\n")
     return comments
 
 
 def parse_syntax_tree(text: str) -> Node:
-    """Return the root of the syntax tree of a TOML text."""
-    return Parser(Language(tree_sitter_toml.language())).parse(text.encode()).root_node
+    """Return the root of the syntax tree of a TOML text. Its byte offsets are those of the text, but its rows are not.
+
+    The tree lacks the comments and the trailing commas of inline tables.
+    """
+    return Parser(Language(tree_sitter_toml.language())).parse(_mask_toml_1_1(text).encode()).root_node
+
+
+def _mask_toml_1_1(text: str) -> str:
+    """Replace the syntax that TOML 1.1 has added, and that the grammar lacks, by TOML 1.0 with as many bytes."""
+    characters = list(text)
+    comma = None  # the last comma, while only comments and blanks follow it
+    position = 0
+    for token, brace in scan_tokens(text):
+        start, end = token.span()
+        if comma is not None and text[position:start].strip():
+            comma = None
+        position = end
+
+        if token[0][0] in "#\n":
+            if brace is not None:
+                characters[start:end] = (" " * len(character.encode()) for character in token[0])
+            continue
+        if token[0] == "}" and comma is not None:
+            characters[comma] = " "
+        elif token[0][0].isdigit():
+            characters[start:end] = "1" * (end - start)
+        elif token[0].startswith('"'):
+            for escape in ESCAPE.finditer(text, start, end):
+                if escape[0].startswith((r"\e", r"\x")):
+                    characters[escape.start() + 1] = "t"
+        comma = start if token[0] == "," else None
+    return "".join(characters)
 
 
 class _PositionIndexer:
     """Walks the syntax tree once, collecting positions in `index` and duplicate keys in `repeats`."""
 
-    def __init__(self) -> None:
+    def __init__(self, text: str) -> None:
+        self._text = text
+        self._line_starts = [0, *(newline.end() for newline in re.finditer(b"\n", text.encode()))]
         self.index: Index = {}
         self.repeats: list[tuple[Path, Span]] = []
         self._array_lengths: dict[Path, int] = {}
         self._headers: set[Path] = set()
         self._values: set[Path] = set()
 
-    def build_index(self, text: str) -> Index:
-        for child in parse_syntax_tree(text).children:
+    def build_index(self) -> Index:
+        for child in parse_syntax_tree(self._text).children:
             if child.type == "pair":
                 self._record_key_value_positions([((), child)])
             elif child.type in _HEADERS:
@@ -80,21 +115,21 @@ class _PositionIndexer:
         closing = next((child for child in table.children if child.type in ("]", "]]")), None)
         if key is None:
             return ("",)
-        header = (*table.start_point, *(closing or key).end_point)
+        header = (*self._locate_byte(table.start_byte), *self._locate_byte((closing or key).end_byte))
 
         parts = list(split_dotted_key(key))
         path: Path = ()
         for position, (name, node) in enumerate(parts):
             path = (*path, name)
             is_last = position == len(parts) - 1
-            self.index.setdefault(path, (_get_span(node), header))
+            self.index.setdefault(path, (self._get_span(node), header))
             if is_last and path in self._values:
                 self.repeats.append((path, header))
             if is_last and table.type == "table_array_element":
                 number = self._array_lengths.get(path, 0)
                 self._array_lengths[path] = number + 1
                 path = (*path, number)
-                self.index[path] = (_get_span(node), header)
+                self.index[path] = (self._get_span(node), header)
             elif path in self._array_lengths and not is_last:
                 path = (*path, self._array_lengths[path] - 1)
 
@@ -119,12 +154,12 @@ class _PositionIndexer:
             names = list(split_dotted_key(key))
             for name, node in names[:-1]:
                 path = (*path, name)
-                self.index.setdefault(path, (_get_span(node), _get_span(node)))
+                self.index.setdefault(path, (self._get_span(node), self._get_span(node)))
             name, node = names[-1]
             path = (*path, name)
             if path in self.index:
-                self.repeats.append((path, _get_span(node)))
-            self.index.setdefault(path, (_get_span(node), _get_span(value)))
+                self.repeats.append((path, self._get_span(node)))
+            self.index.setdefault(path, (self._get_span(node), self._get_span(value)))
             self._values.add(path)
             todo.extend(reversed(self._record_value_positions(path, value)))
 
@@ -142,13 +177,16 @@ class _PositionIndexer:
             elif value.type == "array":
                 items = [child for child in value.children if child.is_named and child.type != "comment"]
                 for number, item in enumerate(items):
-                    self.index[(*path, number)] = (_get_span(item), _get_span(item))
+                    self.index[(*path, number)] = (self._get_span(item), self._get_span(item))
                     todo.append(((*path, number), item))
         return pairs
 
+    def _get_span(self, node: Node) -> Span:
+        return (*self._locate_byte(node.start_byte), *self._locate_byte(node.end_byte))
 
-def _get_span(node: Node) -> Span:
-    return (*node.start_point, *node.end_point)
+    def _locate_byte(self, offset: int) -> tuple[int, int]:
+        row = bisect_right(self._line_starts, offset) - 1
+        return row, offset - self._line_starts[row]
 
 
 def split_dotted_key(key: Node) -> Iterator[tuple[str, Node]]:

@@ -4,7 +4,7 @@ import datetime
 import json
 import re
 import tomllib
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 # The memory that tomllib needs grows with the square of the number of parts in a dotted key.
@@ -19,8 +19,16 @@ _STRING_OR_COMMENT = "|".join(
         r"#.*",
     )
 )
-# What matters for the version of TOML: strings, comments, a trailing comma, brackets, newlines and a short time.
-_TOKEN = re.compile(rf"{_STRING_OR_COMMENT}|,[ \t]*\}}|[\[\]{{}}\n]|(?<![\d:+-])\d\d:\d\d(?!:)")
+# Strings, comments, brackets, commas, newlines, and a time without seconds together with its date and offset.
+_TOKEN = re.compile(
+    rf"{_STRING_OR_COMMENT}|[\[\]{{}},\n]|(?<![\d:+-])(?:\d{{4}}-\d\d-\d\d[Tt ])?\d\d:\d\d(?!:)(?:[Zz]|[+-]\d\d:\d\d)?"
+)
+_HEX = "[0-9A-Fa-f]"
+_NO_SURROGATE = "(?![Dd][89A-Fa-f])"
+# TOML 1.1 also has `\xHH` and every `\e`. But in `a\x2db.mount` or `C:\export`, users mean the backslash.
+_ACCEPTED_ESCAPE = rf'[btnfr"\\]|e(?=\[)|[ \t]*\r?\n|(?:(?:u|U0000){_NO_SURROGATE}|U000[1-9A-Fa-f]|U0010){_HEX}{{4}}'
+ESCAPE = re.compile(rf"\\(?:(?P<accepted>{_ACCEPTED_ESCAPE})|x(?P<code>{_HEX}{{2}})|(?P<escape_character>e))?")
+"""Matches an escape sequence in a basic string, or else a backslash alone."""
 
 _TYPES: tuple[tuple[type, str], ...] = (
     (bool, "boolean"),
@@ -56,35 +64,51 @@ def format_toml_value(value: str | int | bool) -> str:
     return json.dumps(value, ensure_ascii=False)
 
 
+def quote_text(text: str) -> str:
+    """Return a TOML string for a printable text. If possible, its backslashes and quotes need no escapes."""
+    is_literal = ("\\" in text or '"' in text) and "'" not in text
+    return f"'{text}'" if is_literal else format_toml_value(text)
+
+
 def parse_toml(text: str) -> dict[str, Any]:
-    """Parse TOML 1.0. Raises ValueError, or RecursionError if lists, tables or keys are nested too deeply."""
+    """Parse TOML 1.1 without its ambiguous escapes.
+
+    Raises ValueError, or RecursionError if lists, tables or keys are nested too deeply.
+    """
     if text.count(".") > _MAX_DOTS and _has_overlong_key(text):
         raise RecursionError
     data = tomllib.loads(text)
-    _reject_toml_1_1(text)
+    if ("\\x" in text or "\\e" in text) and (found := find_rejected_escape(text)):
+        _, escape = found
+        raise tomllib.TOMLDecodeError("Unescaped '\\' in a string", text, escape.end())
     return data
 
 
-def _reject_toml_1_1(text: str) -> None:
-    """Raise an error, in tomllib's words, for the syntax that TOML 1.1 has added. The text must be valid TOML 1.1.
+def find_rejected_escape(text: str) -> tuple[re.Match[str], re.Match[str]] | None:
+    """Return the first string that has an invalid or ambiguous escape, and that match of ESCAPE."""
+    for string in re.finditer(_STRING_OR_COMMENT, text):
+        if string[0].startswith('"'):
+            for escape in ESCAPE.finditer(text, *string.span()):
+                if not escape["accepted"]:
+                    return string, escape
+    return None
 
-    tomllib accepts that syntax, but the parser that locates errors and edits descriptions does not.
-    """
-    open_brackets = []
-    for match in _TOKEN.finditer(text):
-        token = match[0]
-        if token in ("[", "{"):
-            open_brackets.append(token)
-        elif token in ("]", "}"):
-            open_brackets.pop()
-        elif token.startswith(",") or (token == "\n" and open_brackets[-1:] == ["{"]):
-            raise tomllib.TOMLDecodeError("Invalid initial character for a key part", text, match.end() - 1)
-        elif token[0].isdigit():
-            raise tomllib.TOMLDecodeError("Invalid value", text, match.start())
-        elif token.startswith('"') and "\\" in token:
-            for escape in re.finditer(r"\\.", token):
-                if escape[0] in (r"\e", r"\x"):
-                    raise tomllib.TOMLDecodeError("Unescaped '\\' in a string", text, match.start() + escape.end())
+
+def scan_tokens(text: str) -> Iterator[tuple[re.Match[str], int | None]]:
+    """Yield the matches of _TOKEN. After each comes the offset of its brace, if it is directly in an inline table."""
+    braces: list[int | None] = [None]
+    for token in _TOKEN.finditer(text):
+        yield token, braces[-1]
+        if token[0] in ("[", "{"):
+            braces.append(token.start() if token[0] == "{" else None)
+        elif token[0] in ("]", "}") and len(braces) > 1:
+            braces.pop()
+
+
+def find_open_brace(text: str) -> int | None:
+    """Return the offset of the innermost bracket that is open at the end of a text, if it is a brace."""
+    *_, (_, brace) = scan_tokens(text + "\n")
+    return brace
 
 
 def _has_overlong_key(text: str) -> bool:

@@ -13,6 +13,7 @@ from pvegen.describe.diagnostics.unknown_keys import SECRET_KEYS
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.spelling import spell_key
 from pvegen.document.source import Path, Place
+from pvegen.messages.catalogue import format_message
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
 from pvegen.pve.harmless import load_declaration
 from pvegen.support.passwords import find_passwords, mask_passwords
@@ -87,6 +88,8 @@ def hide_credentials(
 
     facts = {name: _mask_message_value(value, credentials) for name, value in diagnostic.facts.items()}
     # These differ from the source text if the value has escape sequences, or was split into words.
+    if diagnostic.error_name == "invalid_escape_sequence" and line != source_line:
+        facts["advice"] = format_message("escapes", "without_line")
     if is_webhook_value and "value" in facts:
         facts["value"] = "***"
     if is_webhook_value and "items" in facts:

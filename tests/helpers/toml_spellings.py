@@ -1,4 +1,4 @@
-"""Writes TOML data in a random mixture of the spellings that TOML 1.0 has."""
+"""Writes TOML data in a random mixture of the spellings that TOML 1.1 has."""
 
 from __future__ import annotations
 
@@ -42,17 +42,21 @@ def _spell_key(parts: tuple[str, ...], random: Random) -> str:
 
 def _spell_value(value: Any, random: Random) -> str:
     if isinstance(value, dict):
-        return "{" + ", ".join(pair for key in value for pair in _spell_pairs((key,), value[key], random)) + "}"
+        pairs = [pair for key in value for pair in _spell_pairs((key,), value[key], random)]
+        return "{" + (", ".join(pairs) if random.random() < 0.5 else _spell_elements(pairs, random)) + "}"
     if isinstance(value, list):
-        commas = random.choice([[", "], [",\n  ", ", # item\n  "], [", ", ",\n  ", "\n  , ", " # item\n  ,"]])
-        items = [_spell_value(item, random) for item in value]
-        text = "".join(item + random.choice(commas) for item in items[:-1])
-        text += "".join(item + random.choice(["", ",", "\n", ",\n", " # last\n"]) for item in items[-1:])
-        return random.choice(["[", "[\n  "]) + text + "]"
+        return "[" + _spell_elements([_spell_value(item, random) for item in value], random) + "]"
     plain = json.dumps(value, ensure_ascii=False)
     if isinstance(value, str) and value.isprintable() and "'" not in value:
         return random.choice([plain, plain, f"'{value}'", f"'''{value}'''", f'"""\n{plain[1:]}""'])
     return plain
+
+
+def _spell_elements(items: list[str], random: Random) -> str:
+    commas = random.choice([[", "], [",\n  ", ", # item é }\n  "], [", ", ",\n  ", "\n  , ", " # item\n  ,"]])
+    text = "".join(item + random.choice(commas) for item in items[:-1])
+    text += "".join(item + random.choice(["", ",", "\n", ",\n", " # last\n", ", # last\n"]) for item in items[-1:])
+    return random.choice(["", "\n  "]) + text
 
 
 def _comment(random: Random) -> str:

@@ -11,6 +11,7 @@ from pvegen.describe.model.declarations import REQUIRED, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.lookup import SEVERAL, list_tables
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.toml import scan_tokens
 from pvegen.support.spelling import find_closest_match
 
 # A line such as `[network]` or `[[node.bond]]  # comment`. The group is the table's name.
@@ -45,6 +46,7 @@ def find_missing_headers(lines: list[str]) -> dict[int, str]:
     missing = {}
     table = ""
     keys_in_table: set[str] = set()
+    lines = _hide_inline_tables(lines)
     for row, line in enumerate(lines):
         if header := _HEADER.fullmatch(line):
             table, keys_in_table = header[1], set()
@@ -63,6 +65,16 @@ def find_missing_headers(lines: list[str]) -> dict[int, str]:
                 present_tables.add(table)
         keys_in_table.add(spell_key(key[1]))
     return missing
+
+
+def _hide_inline_tables(lines: list[str]) -> list[str]:
+    """Return the lines with a comment in place of each one that continues an inline table."""
+    lines, row = lines.copy(), 0
+    for token, brace in scan_tokens("\n".join(lines)):
+        row += token[0].count("\n")
+        if token[0] == "\n" and brace is not None:
+            lines[row] = "#"
+    return lines
 
 
 def _map_rows_to_table_names(lines: list[str]) -> dict[int, str]:

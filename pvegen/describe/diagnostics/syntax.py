@@ -20,7 +20,7 @@ from pvegen.describe.diagnostics.quotes import (
 from pvegen.describe.model.kinds import Kind, ListOf
 from pvegen.describe.model.lookup import SEVERAL, collect_key_types, find_tables_with_key
 from pvegen.document.source import Place, Source
-from pvegen.document.toml import is_toml_statement
+from pvegen.document.toml import find_open_brace, is_toml_statement, quote_text
 from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
 # The first words of tomllib's messages (CPython, Lib/tomllib/_parser.py) -> error name.
@@ -110,15 +110,18 @@ def _diagnose_underlying_error(source: Source, place: Place, error_name: str) ->
             whole_line = _locate_text(place.line - 1, line)
             return Diagnostic("header_without_brackets", source, place=whole_line, facts={"header": header})
 
-    if error_name in ("invalid_toml_value", "text_after_value", "unclosed_bracket"):
+    brace = _locate_open_brace(source, place)
+    if brace:
+        is_at_header_or_end = line[place.column - 1 : place.column] in ("[", "]", "")
+        if error_name == "unclosed_bracket" or (error_name == "invalid_toml" and is_at_header_or_end):
+            return Diagnostic("unclosed_bracket", source, place=brace)
+    elif error_name in ("invalid_toml_value", "text_after_value", "unclosed_bracket"):
         opening = _find_unclosed_list(source, place)
         if opening:
             return Diagnostic("unclosed_bracket", source, place=opening, facts={"until": place.line - 1})
 
     if error_name == "invalid_toml_value" and _TWO_EQUALS.match(line):
         return _diagnose_missing_equals_sign(source, place)
-    if error_name == "invalid_toml":
-        return _diagnose_inline_table(source, place)
     return None
 
 
@@ -163,7 +166,7 @@ def _locate_parser_error(source: Source, position: re.Match[str]) -> Place:
 
 
 def _find_opening_bracket(source: Source, place: Place) -> Place:
-    """Return the position of the bracket that opens the list or inline table around `place`."""
+    """Return the position of the bracket that opens the list around `place`."""
     for row in range(place.line - 1, -1, -1):
         line = source.lines[row] if row < place.line - 1 else source.lines[row][: place.column - 1]
         if bracket := re.search(r"=\s*([\[{])", line):
@@ -178,10 +181,13 @@ def _diagnose_unquoted_string(source: Source, place: Place) -> Diagnostic | None
     if bare is None or len(line) > 1000:
         return None
     key, value = bare[1], bare[2]
+    if _locate_open_brace(source, place):
+        value = value.rstrip(",}] ") or value
     if value.lower() in _NULL_WORDS and not _is_allowed_value_for_key(key, value.lower()):
         return Diagnostic("empty_string", source, place=place, facts={"key": key})
 
-    start, end = bare.span(2)
+    start = bare.start(2)
+    end = start + len(value)
     if line[end : end + 1] in ('"', "'"):
         end += 1
     place = Place(place.line, start + 1, place.line, end + 1)
@@ -192,7 +198,7 @@ def _diagnose_unquoted_string(source: Source, place: Place) -> Diagnostic | None
         return Diagnostic("invalid_boolean", source, place=place, facts={"key": key, "value": value, "right": boolean})
     if types == {"integer"}:
         return Diagnostic("invalid_integer", source, place=place, facts={"key": key, "value": value})
-    right = f'["{value}"]' if types == {"array"} else f'"{value}"'
+    right = VerbatimText(f"[{quote_text(value)}]" if types == {"array"} else quote_text(value))
     return Diagnostic("unquoted_string", source, place=place, facts={"key": key, "value": value, "right": right})
 
 
@@ -230,6 +236,7 @@ def _diagnose_trailing_text(source: Source, place: Place) -> Diagnostic | None:
         facts = {"mark": comment[1], "right": f"{statement}  # {comment[2]}"}
     else:
         return None
+    facts["right"] = VerbatimText(facts["right"])
     return Diagnostic("punctuation_after_value", source, place=place, facts=facts)
 
 
@@ -251,7 +258,9 @@ def _diagnose_several_keys_on_one_line(source: Source, place: Place) -> Diagnost
 def _diagnose_missing_equals_sign(source: Source, place: Place) -> Diagnostic:
     """Return the error for a key without an equals sign, with the corrected line if it can be inferred."""
     right = ANY_PAIR
-    line = source.lines[place.line - 1][:1000]
+    line = source.lines[place.line - 1]
+    if len(line) > 1000:
+        line = ""
     if words := _KEY_WITH_SPACES.match(line):
         joined_key = "_".join(words[1].lower().split())
         if find_tables_with_key(joined_key):
@@ -262,10 +271,11 @@ def _diagnose_missing_equals_sign(source: Source, place: Place) -> Diagnostic:
         if not is_toml_statement(f"{key} = {value}"):
             value = value.rstrip(",; ")
         guesses = [f"{key} = {value}"]
-        if "string" in collect_key_types(key):
-            guesses.append(f'{key} = "{value}"')
+        if "string" in collect_key_types(key) and '"' not in value:
+            text, mark, comment = value.partition(" #")
+            guesses.append(f"{key} = {quote_text(text.rstrip())}{mark}{comment}")
         right = next((guess for guess in guesses if is_toml_statement(guess)), right)
-    return Diagnostic("missing_equals_sign", source, place=place, facts={"right": right})
+    return Diagnostic("missing_equals_sign", source, place=place, facts={"right": VerbatimText(right)})
 
 
 def _diagnose_unclosed_header(source: Source, place: Place) -> Diagnostic:
@@ -277,24 +287,14 @@ def _diagnose_unclosed_header(source: Source, place: Place) -> Diagnostic:
     return Diagnostic("malformed_header", source, place=place, facts={"header": right})
 
 
-def _diagnose_inline_table(source: Source, place: Place) -> Diagnostic | None:
-    """Return an error if an inline table spans several lines or has a trailing comma."""
-    error_row = place.line - 1
-    for row in range(error_row, -1, -1):
-        code = _STRINGS_AND_COMMENTS.sub("", source.lines[row])
-        is_unclosed = code.count("{") > code.count("}")
-        if is_unclosed or (row == error_row and re.search(r"\{.*,\s*\}", code)):
-            keys_above = (re.match(r"\s*([\w-]+)\s*=", line) for line in source.lines[row::-1])
-            nearest_key = next((key[1] for key in keys_above if key), "")
-            header = guess_intended_header(nearest_key) or "[[node]]"
-            column = source.lines[row].index("{") + 1
-            brace = Place(row + 1, column, row + 1, column + 1)
-            return Diagnostic("multiline_inline_table", source, place=brace, facts={"header": header})
-
-        ends_statement = code.strip() and not code.rstrip().endswith((",", "{", "["))
-        if row < error_row and ends_statement:
-            return None
-    return None
+def _locate_open_brace(source: Source, place: Place) -> Place | None:
+    """Return the position of the brace that opens the inline table directly around `place`, or None."""
+    text = "\n".join([*source.lines[: place.line - 1], source.lines[place.line - 1][: place.column - 1]])
+    offset = find_open_brace(text)
+    if offset is None:
+        return None
+    line, column = text.count("\n", 0, offset) + 1, offset - text.rfind("\n", 0, offset)
+    return Place(line, column, line, column + 1)
 
 
 def _find_unclosed_list(source: Source, place: Place) -> Place | None:

@@ -13,11 +13,11 @@ from typing import Any, NamedTuple
 
 from pvegen.describe.diagnostics import pasted_text, syntax
 from pvegen.describe.diagnostics.headers import find_misnamed_headers, find_missing_headers, find_plural_headers
-from pvegen.describe.diagnostics.quotes import ANY_PAIR
+from pvegen.describe.diagnostics.quotes import ANY_PAIR, repair_invalid_escapes
 from pvegen.describe.model.lookup import SEVERAL
 from pvegen.describe.model.placeholders import AGAIN, BROKEN
 from pvegen.document.source import Place, Source
-from pvegen.document.toml import is_toml_statement, parse_toml
+from pvegen.document.toml import find_open_brace, is_toml_statement, parse_toml
 from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
 # Each repair parses the whole text again, so limit the number of repairs and the total characters parsed.
@@ -30,11 +30,11 @@ _HEADER = re.compile(r"\s*(?P<brackets>\[{1,2})\s*(?P<name>[A-Za-z0-9_.-]+)[\s\]
 _NO_EQUALS = re.compile(r"\s*([A-Za-z0-9_-]+)\s*:?\s*(\S.*)")  # `key value` or `key: value`
 # A key with non-ASCII letters, which TOML accepts only in quotes.
 _FOREIGN_KEY = re.compile(r"(\s*)(\w[\w-]*)( *)=( *)(?=\S)")
+_LAST_COMMA = re.compile(r",\s*(?:#.*)?\Z")
 _SINGLE_LINE_ERRORS = frozenset(
     {
         "unclosed_string",
         "invalid_toml_value",
-        "invalid_escape_sequence",
         "missing_equals_sign",
         "unclosed_bracket",
         "text_after_value",
@@ -286,7 +286,12 @@ def _repair_lines(lines: list[str], diagnostic: Diagnostic) -> dict[int, str]:
         return _close_open_list(lines, row, int(diagnostic.facts["until"]))
     if diagnostic.error_name == "duplicate_header" and (header := _HEADER.fullmatch(lines[row])):
         return _disambiguate_repeated_tables(lines, row, header["name"])
+    if diagnostic.error_name == "invalid_escape_sequence":
+        return repair_invalid_escapes(lines)
     line = _repair_line(lines[row], diagnostic)
+    has_lost_comma = line and _LAST_COMMA.search(lines[row]) and not _LAST_COMMA.search(line)
+    if has_lost_comma and find_open_brace("\n".join(lines[:row])) is not None:
+        line = f"{line},"
     return {} if line is None else {row: line}
 
 
@@ -328,7 +333,7 @@ def _repair_line(line: str, diagnostic: Diagnostic) -> str | None:
     place = diagnostic.place
     assert place is not None
     before, after = line[: place.column - 1], line[place.end_column - 1 :]
-    if diagnostic.error_name in ("unquoted_string", "invalid_boolean") and "\\" not in diagnostic.facts["right"]:
+    if diagnostic.error_name in ("unquoted_string", "invalid_boolean"):
         return before + str(diagnostic.facts["right"]) + after
     if diagnostic.error_name in ("punctuation_after_value", "closing_brace_after_table"):
         return before
@@ -336,7 +341,7 @@ def _repair_line(line: str, diagnostic: Diagnostic) -> str | None:
         return str(diagnostic.facts["right"])
     if diagnostic.error_name not in (*_SINGLE_LINE_ERRORS, "duplicate_key") or not _is_self_contained_toml_line(line):
         return None
-    if diagnostic.error_name in ("invalid_escape_sequence", "typographic_quotes"):
+    if diagnostic.error_name == "typographic_quotes" and diagnostic.facts["right"] != ANY_PAIR:
         corrected = str(diagnostic.facts["right"])
         if is_toml_statement(corrected):
             return corrected
