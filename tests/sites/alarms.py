@@ -9,10 +9,8 @@ from .obstacles import Obstacle, has_message
 from .spec import SiteSpec
 
 TRUE_REMARKS = {
-    "": ("backup.no_job",),
     "time.none": ("health.time_undescribed",),
     "time.node": ("time.own_clock",),
-    "time.server target.(pve-6|alt-p8.*)": ("health.time_untested",),
     "packages.(?!none).*": ("packages.dropped", "packages.dropped_backports", "packages.skipped"),
     "mirror.snapshot": ("packages.omitted",),
     "packages.proxy": ("thing.others",),
