@@ -39,7 +39,7 @@ def test_a_user_whom_a_sync_has_removed_is_a_task_and_the_rest_is_applied(releas
         box = nodes["pve1"]
         if release:
             box.put("/root/pve1.sh", build_with_release(release, describe([], EVA))["pve1"])
-        box.run("sh /root/pve1.sh apply").check()
+        assert box.run("sh /root/pve1.sh apply").status == (0 if release else 2)  # a token is missing
         sync_directory(box, {"ivan": ["ops"]})
         nodes.rebuild(describe(["admins"], EVA))
         if release:

@@ -91,5 +91,5 @@ def test_the_plan_of_a_reverted_build_removes_the_user_that_otherwise_stays(make
 def test_a_script_that_is_read_from_a_pipe_is_recorded_as_newer(make: Make) -> None:
     box = make_applied_node(make, ONE)
     box.put(NEW, support.build(support.replace_each(ONE, ('"Anna"', '"Anna K."')))["pve1"])
-    box.run(f"cat {NEW} | sh -s apply").check()
+    assert box.run(f"cat {NEW} | sh -s apply").status == 2  # a password is missing
     assert "user/anna@pve" in support.apply(box).expect(78).failures[0]
