@@ -205,7 +205,7 @@ def _pick_latest_receipts(receipts: Sequence[Receipt], now: float) -> dict[str, 
 
 
 def _report_superseded_receipts(receipts: Sequence[Receipt], latest: Mapping[str, Receipt], now: float) -> list[Remark]:
-    """Return a remark for each receipt that is a duplicate, or gives way to another one of the same node."""
+    """Return a remark for each receipt that is a duplicate, or is superseded by another one of the same node."""
     remarks = []
     for receipt in receipts:
         kept = latest[receipt.node]
