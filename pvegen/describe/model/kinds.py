@@ -407,3 +407,8 @@ ADDRESS_OR_KEEP = Kind(
     _parse_address_or_keyword,
     _build_string_schema("keep", _V4 + _V4_PREFIX),
 )
+
+
+FILE_MODE = make_regex_value_type(
+    "octal mode", "[0-7]{3,4}", error_name="invalid_file_mode", make=lambda found: found[0].zfill(4)
+)

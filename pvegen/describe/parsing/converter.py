@@ -414,6 +414,8 @@ class _Converter:
             return self._load_source_file(path, value)
         if kind is kinds.TARGET and get_toml_type_name(value) in ("integer", "float"):
             value = str(value)  # a version number, for which a target is suggested below
+        if kind is kinds.FILE_MODE and type(value) is int and (mode := self._report_unquoted_mode(path, value)):
+            return mode
         if kind is MOMENT and get_toml_type_name(value) in ("date", "datetime"):
             value = format_toml_moment(value)
         if get_toml_type_name(value) not in kind.base.split(" or "):
@@ -432,6 +434,18 @@ class _Converter:
             return kind.parse(value)
         except InvalidValue as rejected:
             return self._replace_rejected_value(key, kind, path, value, rejected)
+
+    def _report_unquoted_mode(self, path: Path, value: int) -> str | None:
+        """Report a mode such as 640 or 0o640, and return the mode with which the checks continue."""
+        place = self.source.locate(path)
+        written = self.source.find_origin(path).source.lines[place.line - 1][place.column - 1 : place.end_column - 1]
+        if written.startswith("0o") and value <= 0o7777:
+            self._report("invalid_file_mode", path, value=written)
+            return f"{value:04o}"
+        if 100 <= value <= 7777 and max(str(value)) <= "7":
+            self._report("number_instead_of_string", path, found=GlossaryTerm("integer"))
+            return f"{value:04}"
+        return None
 
     def _replace_rejected_value(self, key: Key, kind: Kind, path: Path, value: Any, rejected: InvalidValue) -> Any:
         """Report a value that its parser has rejected, and return the value with which the checks continue."""

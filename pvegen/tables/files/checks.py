@@ -138,7 +138,7 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
         right = f"{folder}/{name.replace('.', '-')}"
         context.report("file_ignored_by_program", (*here, "path"), value=file.path, program=program, right=right)
 
-    if file.secret and (program == "sudo" or "/sshd_config" in file.path):
+    if file.secret and _is_login_configuration(file.path):
         context.report("secret_cannot_be_validated", (*here, "secret"), program=program)
     if file.lines or file.link:
         context.report(
@@ -151,6 +151,12 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
         context.report("login_file_writable_by_others", (*here, "owner"), program=program)
     if file.mode and int(file.mode, 8) & 0o022:
         context.report("login_file_writable_by_others", (*here, "mode"), program=program)
+
+
+def _is_login_configuration(path: str) -> bool:
+    """Return whether a path is the configuration of sudo or sshd, unlike a host key."""
+    program = host_paths.get_validating_program(path)
+    return program == "sudo" or (program == "sshd" and "/sshd_config" in path)
 
 
 def _check_download(context: CheckContext, here: Path, file: File) -> None:
@@ -174,9 +180,9 @@ def _check_private_text(context: CheckContext, here: Path, file: File) -> None:
     is_private = file.mode is not None and not int(file.mode, 8) & stat.S_IROTH
     if not has_text or not is_private or context.is_written((*here, "secret")):
         return
-    # These programs demand such a mode, whatever the text is.
-    programs = {host_paths.get_validating_program(file.path), *(reader.program for reader in find_readers(file.path))}
-    if programs.isdisjoint({"sudo", "cron"}):
+    # These files usually have such a mode, whatever their text is.
+    is_cron_file = any(reader.program == "cron" for reader in find_readers(file.path))
+    if not is_cron_file and not _is_login_configuration(file.path):
         key = "source" if file.source else "content"
         context.report("private_file_is_published", (*here, "mode"), value=file.path, name=key)
 

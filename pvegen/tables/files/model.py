@@ -5,7 +5,7 @@ from typing import Any
 
 from pvegen.describe.model import characters, downloads, kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
-from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf, make_regex_value_type
+from pvegen.describe.model.kinds import FILE_MODE, FrozenMap, InvalidValue, Kind, ListOf, MapOf, make_regex_value_type
 from pvegen.describe.model.node_scope import declare_nodes_key
 from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile, reject_private_key
 
@@ -48,9 +48,6 @@ PATH = make_regex_value_type(
     "absolute path", f"(?:/{_NAME})+", error_name="invalid_file_path", max_length=240
 )._replace(faults=_find_invalid_path_characters)
 CONTENT = Kind("any text", "string", _parse_content, {"type": "string"}, faults=lambda _: [])
-MODE = make_regex_value_type(
-    "octal mode", "[0-7]{3,4}", error_name="invalid_file_mode", make=lambda found: found[0].zfill(4)
-)
 OWNER = make_regex_value_type(
     "name or number", "[A-Za-z_][A-Za-z0-9_.-]{0,31}|0|[1-9][0-9]{0,8}", error_name="invalid_file_owner"
 )
@@ -193,7 +190,7 @@ class File(Table):
         derived="nothing is filled in, and one of these names in double braces is an error",
     )
     mode: str | None = declare_toml_key(
-        MODE,
+        FILE_MODE,
         "The permissions.",
         applied_to="`chmod`",
         example='"0644"',

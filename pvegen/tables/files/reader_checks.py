@@ -1,7 +1,6 @@
 """Reports each [[file]] that its program would ignore or read wrongly, such as a cron job with a dot in its name."""
 
 import re
-import shlex
 from collections import defaultdict
 from collections.abc import Iterator
 
@@ -23,6 +22,11 @@ _CRON_NAMES = rb"(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|sun|mon|tue|
 _CRON_USER = re.compile(rb"[^\s/]+[ \t]+\S")
 # The format of date(1). Any other unquoted "%" may be meant to start the command's input.
 _DATE_FORMAT = re.compile(rb"""\bdate\b[^%|;]{0,80}\+["']?%""")
+# An escaped character, the start of a comment, and the characters that open or close a part of a shell command.
+_SHELL_MARK = re.compile(rb"""\\.|(?<![^\s;|&])#|\$[({]|["'`()}]""")
+_CLOSING_MARKS = {b'"': b'"', b"`": b"`", b"$(": b")", b"${": b"}", b"'": b"'", b"(": b")"}
+# cron itself unescapes "%", also within single quotes.
+_BEFORE_PERCENT = re.compile(rb"(?:[^\\%]|\\.)*+(?=%)")
 
 
 def check_files_are_read(context: CheckContext) -> None:
@@ -134,12 +138,19 @@ def _is_cron_time(time: bytes) -> bool:
 
 
 def _is_cut_by_percent(command: bytes) -> bool:
-    """Return whether the first unescaped "%" is within quotes, so that the shell would get an incomplete command."""
-    before, *after = re.split(rb"(?<!\\)%", command, maxsplit=1)
-    if not after:
+    """Return whether the first unescaped "%" is within quotes or a substitution, which the shell gets incomplete."""
+    before = _BEFORE_PERCENT.match(command)
+    if before is None:
         return False
-    try:
-        shlex.split(before.decode(errors="replace"), comments=True)
-    except ValueError:
-        return True
-    return False
+    expected: list[bytes] = []  # the closing marks of the open parts
+    for mark in _SHELL_MARK.findall(before[0]):
+        innermost = expected[-1] if expected else b""
+        if mark == innermost or (innermost == b"'" and mark == rb"\'"):
+            expected.pop()
+        elif innermost == b"'" or (innermost == b'"' and mark in (b"'", b"(")):
+            continue
+        elif mark == b"#" and not expected:
+            return False
+        elif mark in _CLOSING_MARKS:
+            expected.append(_CLOSING_MARKS[mark])
+    return bool(expected)

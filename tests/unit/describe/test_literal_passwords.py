@@ -119,6 +119,19 @@ def test_private_file_is_published_only_if_its_entry_says_so(tables: str, mode: 
     assert list_codes(tmp_path, tables + 'mode = "0604"\n') == []
 
 
+@pytest.mark.parametrize(
+    ("mode", "codes"),
+    [
+        ("640", ["PVE107", "PVE180"]),
+        ("0640", ["PVE032", "PVE180"]),
+        ("0o640", ["PVE771", "PVE180"]),
+        ("0o644", ["PVE771"]),
+    ],
+)
+def test_private_file_is_reported_together_with_its_unquoted_mode(mode: str, codes: list[str], tmp_path: Path) -> None:
+    assert list_codes(tmp_path, UNRECOGNIZED["content"] + f"mode = {mode}\n") == codes
+
+
 def test_included_file_can_publish_a_private_file(tmp_path: Path) -> None:
     for declaration, codes in (("", ["PVE180"]), ("secret = false\n", [])):
         (tmp_path / "files.toml").write_text(UNRECOGNIZED["content"] + 'mode = "0600"\n' + declaration)
@@ -130,12 +143,13 @@ def test_included_file_can_publish_a_private_file(tmp_path: Path) -> None:
     ("path", "content"),
     [
         ("/etc/sudoers.d/ops", "%ops ALL=(ALL) ALL\n"),
+        ("/etc/ssh/sshd_config.d/site.conf", "MaxAuthTries 4\n"),
         ("/etc/cron.d/site", "@daily root true\n"),
         ("/var/spool/cron/crontabs/root", "@daily true\n"),
         ("/var/log/site.log", ""),
     ],
 )
-def test_sudoers_cron_tables_and_empty_files_need_no_declaration(path: str, content: str, tmp_path: Path) -> None:
+def test_login_files_cron_tables_and_empty_files_need_no_declaration(path: str, content: str, tmp_path: Path) -> None:
     assert list_codes(tmp_path, table("[[file]]", path=path, content=content, mode="0600")) == []
 
 
