@@ -6,13 +6,12 @@ A collection is one kind of object, such as "ha.rule". A parameter `table` is on
 
 import os
 import re
-from base64 import b64decode
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
 from functools import cache
 from typing import Any, NamedTuple
 
 from pvegen.pve.versions import parse_version
+from pvegen.pve.webhooks import decode_base64_text, encode_body, encode_header
 from pvegen.support.cache import parse_toml_cached
 
 
@@ -198,11 +197,9 @@ def list_manual_secrets(collection: Collection, table: Any) -> list[str]:
 
 def _list_webhook_secrets(table: Any) -> list[str]:
     """Return the names of the secrets that a webhook's URL, headers and body refer to."""
-    encoded = [table.body or "", *(header.partition("value=")[2] for header in table.header or ())]
-    texts = [table.url or ""]
-    for text in encoded:
-        with suppress(ValueError):
-            texts.append(b64decode(text).decode(errors="replace"))
+    header_parts = (part for header in table.header or () for part in encode_header(header).split(","))
+    encoded = [part.removeprefix("value=") for part in header_parts if part.startswith("value=")]
+    texts = [table.url or "", *(decode_base64_text(text) or "" for text in [encode_body(table.body or ""), *encoded])]
     # Finds the name "token" in "{{ secrets.token }}" and in "{{ url-encode secrets.token }}".
     pattern = r"\{\{~?\s*(?:(?:url-encode|escape|json)\s+)?secrets\.([\w.-]+?)\s*~?\}\}"
     return sorted({name for text in texts for name in re.findall(pattern, text)})

@@ -27,6 +27,7 @@ _KINDS = {
     "glob": make_formatted_string_type("path or shell pattern", "[ -~]{1,1000}")._replace(
         faults=find_invalid_free_text_characters
     ),
+    "template": make_formatted_string_type("text that is not empty", r"[\s\S]+")._replace(faults=lambda _: []),
     "item": make_formatted_string_type("word without commas", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+=-]*"),
     # A comma would end the part of a property string.
     "label": make_formatted_string_type("ASCII text without commas, semicolons and %", "[ -$&-+./0-:<-~-]{1,128}"),

@@ -1,6 +1,5 @@
 """Checks the lengths and formats that proxmox-notify enforces. The API schema of Proxmox VE does not state them."""
 
-import base64
 import re
 from collections.abc import Iterator
 
@@ -8,6 +7,7 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.model.spelling import spell_key
 from pvegen.document.source import Path
 from pvegen.pve.collections import list_described_objects, list_object_kinds_with_prefix
+from pvegen.pve.webhooks import decode_base64_text, encode_header
 
 # ENTITY_NAME_SCHEMA, EMAIL_SCHEMA and COMMENT_SCHEMA.
 _MAX_LENGTHS = {"name": 32, "target": 32, "mailto": 64, "comment": 128}
@@ -31,7 +31,7 @@ def check_notification_limits(context: CheckContext) -> None:
             )
         elif key == "url" and not _is_http_url(text):
             context.report("invalid_webhook_url", path)
-        elif key == "header" and not _is_header(text):
+        elif key == "header" and not _is_header(encode_header(text)):
             context.report("invalid_webhook_header", path)
         elif key == "match-calendar" and not _is_daily_duration(text):
             context.report("invalid_notification_time_range", path, value=text)
@@ -59,17 +59,8 @@ def _is_http_url(text: str) -> bool:
 def _is_header(text: str) -> bool:
     """Return whether the text is "name=NAME[,value=BASE64]" (KeyAndBase64Val, and add_endpoint in api::webhook)."""
     name_first = ",".join(sorted(text.split(",")))
-    found = re.fullmatch("name=[^,]+(?:,value=(?P<value>[^,=]*)={0,2})?", name_first)
-    if found is None:
-        return False
-
-    value = found["value"] or ""
-    padding = "=" * (-len(value) % 4)
-    try:
-        base64.b64decode(value + padding, validate=True).decode()
-    except ValueError:
-        return False
-    return True
+    found = re.fullmatch(r"name=[\w./:@!+%=-]+(?:,value=(?P<value>[^,]*))?", name_first, re.ASCII)
+    return found is not None and decode_base64_text(found["value"] or "") is not None
 
 
 def _is_daily_duration(text: str) -> bool:

@@ -25,6 +25,7 @@ from pvegen.pve.collections import (
 from pvegen.pve.text import encode_pve_text, escape_non_ascii
 from pvegen.pve.unset import format_unset_words
 from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
+from pvegen.pve.webhooks import encode_body, encode_header
 from pvegen.script import Step
 from pvegen.tables.collections.plan_ha import list_placements, list_required_services
 from pvegen.targets import Target
@@ -205,7 +206,11 @@ def _list_specified_option_names(collection: Collection, table: Any) -> list[str
 
 def _format_option_arguments(collection: Collection, key: str, value: Any) -> Iterator[str]:
     """Yield a Proxmox VE option as KEY=VALUE. An option that can repeat is yielded once for each of its values."""
-    if collection.keys[key].is_repeated:
+    if collection.type == "webhook" and key == "header":
+        yield from (f"header={encode_header(header)}" for header in value)
+    elif collection.type == "webhook" and key == "body":
+        yield f"body={encode_body(value)}"
+    elif collection.keys[key].is_repeated:
         yield from (f"{key}={escape_non_ascii(str(item))}" for item in value)
     elif isinstance(value, tuple):
         items = [str(item) for item in value]

@@ -37,8 +37,8 @@ WEBHOOK = '[[notifications.webhook]]\nname = "chat"\nmethod = "post"\n'
         '[notifications]\ngotify = [{ name = 1, token = "hunter2" }]',
         WEBHOOK + "url = https://example.org/hunter2",
         WEBHOOK + 'header = "hunter2"',
-        WEBHOOK + 'header = [\n  "Authorization: Bearer hunter2",\n]',
-        WEBHOOK + 'body = "{\\"token\\": \\"hunter2\\"}"',
+        WEBHOOK + 'header = [\n  "Authorization:Bearer hunter2",\n]',
+        WEBHOOK + 'body = ["{\\"token\\": \\"hunter2\\"}"]',
     ],
 )
 def test_no_report_format_quotes_a_credential(tmp_path: Path, lines: str) -> None:
