@@ -104,11 +104,11 @@ def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
 
 @pytest.mark.weekly
 @pytest.mark.parametrize("running", [["pve1", "pve2"], ["pve1"]])
-def test_a_node_that_is_off_is_reported_but_not_one_that_is_not_set_up(running: list[str]) -> None:
+def test_a_plan_names_each_node_without_a_login_and_apply_one_that_is_off(running: list[str]) -> None:
     is_off = "pve2" not in running
     with Nodes(describe_plain_nodes("alt-p8", 2), running) as nodes:
         nodes.call("pve1", "plan", "/root/plan").expect(2)
-        assert has_script_message(nodes["pve1"].read("/root/plan"), "create.unknown") == is_off
+        assert has_script_message(nodes["pve1"].read("/root/plan"), "create.unknown", names="pve2")
         assert has_script_message(nodes.apply("pve1").expect(0).stdout, "create.silent") == is_off
 
 
