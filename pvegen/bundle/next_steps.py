@@ -37,7 +37,12 @@ def _format_package_advice(manifest: Manifest) -> list[str]:
         return []
     lines = [_format("next_packages", names=", ".join(packages))]
     if _can_use_medium(manifest):
-        lines += [_format("next_medium"), "  pvegen medium --first-visit DIR", _format("next_medium_use")]
+        lines.append(_format("next_medium"))
+        if (manifest.stated or {}).get("packages", {}).get("proxmox_key"):
+            lines.append("  pvegen medium --first-visit DIR")
+        else:
+            lines += ["  pvegen medium --first-visit DIR --keyring FILE", _format("next_medium_keyring")]
+        lines.append(_format("next_medium_use"))
     return [*lines, ""]
 
 

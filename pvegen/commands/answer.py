@@ -91,7 +91,8 @@ def write_answer_files(
     login = RootLogin(hashed, public_keys)
 
     texts = {f"{node.name}.toml": render_answer_file(view, target, node, login) for node in view.nodes}
-    _add_to_gitignore(output / ".gitignore", list(texts))
+    # The installation images contain the answer files, and so root's password hash.
+    _add_to_gitignore(output / ".gitignore", [*texts, *(f"{node.name}.iso" for node in view.nodes)])
     for name, text in texts.items():
         files.write_atomically(output / name, text.encode(), mode=0o600)
     _print_answer_summary(view, target, output, login)
@@ -231,4 +232,4 @@ def _print_answer_summary(view: View, target: Target, output: Path, login: RootL
 
     first = view.nodes[0].name
     first_boot = _format("first_boot") if settings[first].first_boot else ""
-    print(_format("next", path=output / f"{first}.toml", node=first, first_boot=first_boot))
+    print(_format("next", path=output / f"{first}.toml", image=output / f"{first}.iso", first_boot=first_boot))

@@ -107,25 +107,38 @@ def write_bundles(
     sealed_files = {one.cluster: one.data for one in seals if one.data}
     outputs = _pack_bundle_files(bundles, paths, key, commits, sealed_files, iso=iso)
 
-    for cluster, data in sealed_files.items():
-        sealed_path = paths[0].parent / get_sealed_name(cluster)
-        file.write_atomically(sealed_path, data)
-        print(format_message("seal", "written", path=sealed_path))
-    for bundle, path, data, signature in outputs:
-        file.write_atomically(path, data)
-        if not is_iso_image(data):
-            file.write_atomically(get_page_path(path), render_page(bundle, path, data).encode())
-        digest = hashlib.sha256(data).hexdigest()
-        print(format_bundle_message("made", path=path, count=len(bundle.files), digest=digest))
-        if signature:
-            write_signature(bundle, path, data, signature)
-        elif not list_signers(bundle):  # otherwise the nodes need the signature, and `sign` prints these steps
-            print(format_next_steps(bundle, path, data))
-    if not key:
-        print(format_bundle_message("sign_next", path=" ".join(str(output.path) for output in outputs)))
-    if seals:
-        print_keys(seals)
+    # An earlier sealed file is replaced only after the archives, and the new one is useless without its key.
+    for output in outputs:
+        file.write_atomically(output.path, output.data)
+    written = []
+    try:
+        for one in seals:
+            if one.data:
+                sealed_path = paths[0].parent / get_sealed_name(one.cluster)
+                file.write_atomically(sealed_path, one.data)
+                print(format_message("seal", "written", path=sealed_path))
+            written.append(one)
+        for output in outputs:
+            _write_page_and_signature(output)
+        if not key:
+            print(format_bundle_message("sign_next", path=" ".join(str(output.path) for output in outputs)))
+    finally:
+        if written:
+            print_keys(written)
     return 0
+
+
+def _write_page_and_signature(output: _BundleFile) -> None:
+    """Writes the files that accompany a bundle file, and prints its checksum and the next steps."""
+    bundle, path, data, signature = output
+    if not is_iso_image(data):
+        file.write_atomically(get_page_path(path), render_page(bundle, path, data).encode())
+    digest = hashlib.sha256(data).hexdigest()
+    print(format_bundle_message("made", path=path, count=len(bundle.files), digest=digest))
+    if signature:
+        write_signature(bundle, path, data, signature)
+    elif not list_signers(bundle):  # otherwise the nodes need the signature, and `sign` prints these steps
+        print(format_next_steps(bundle, path, data))
 
 
 def _lacks_time_servers(manifest: Manifest) -> bool:

@@ -3,6 +3,7 @@
 import sys
 
 from pvegen.messages import errors
+from pvegen.messages.catalogue import make_user_error
 
 
 def prompt_password(question: str) -> str:
@@ -12,12 +13,14 @@ def prompt_password(question: str) -> str:
     """
     if sys.stdin is None:
         return ""
-    if not sys.stdin.isatty():
-        # PowerShell may prefix piped text with a byte order mark.
-        return sys.stdin.readline().rstrip("\r\n").removeprefix("\ufeff")
     import getpass
 
     try:
-        return getpass.getpass(question)
+        if sys.stdin.isatty():
+            return getpass.getpass(question)
+        # PowerShell may prefix piped text with a byte order mark.
+        return sys.stdin.readline().rstrip("\r\n").removeprefix("\ufeff")
     except KeyboardInterrupt, EOFError:
         raise errors.abort_prompt() from None
+    except UnicodeDecodeError as error:
+        raise make_user_error("run", "password_encoding", encoding=error.encoding.upper()) from None

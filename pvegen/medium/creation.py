@@ -4,6 +4,7 @@ A medium is the USB disk or folder from which air-gapped nodes install their upd
 lines for the nodes' APT. `target` is the described release of Proxmox VE, and `older` is the release before it.
 """
 
+import errno
 import re
 import signal
 import sys
@@ -64,8 +65,9 @@ def create_medium(view: View, target: Target, older: Target, nodes: Sequence[Nod
     cluster = view.description.cluster.name
     with lock_folder(request.folder), _create_work_folder() as work:
         require_own_folders(request.folder, {repository.release for repository in (*old, *new)}, cluster)
-        online = _create_online_apt(work / "online", routes, request.passwords)
-        contents, copied = _find_contents(view, target, routes, work, online, is_first_visit=request.is_first_visit)
+        with _explain_full_disk(work):
+            online = _create_online_apt(work / "online", routes, request.passwords)
+            contents, copied = _find_contents(view, target, routes, work, online, is_first_visit=request.is_first_visit)
         source_files = {
             f"{folder}/{SOURCE_FILE}": _format_sources(_select_copies(repositories, copied), request.mount)
             for folder, repositories in _list_source_folders(routes, old, new)
@@ -91,6 +93,17 @@ def _create_work_folder() -> Iterator[Path]:
         work = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="pvegen-medium-", dir=parent)))
         work.chmod(0o711)  # root's APT downloads as another user
         yield work
+
+
+@contextmanager
+def _explain_full_disk(work: Path) -> Iterator[None]:
+    """Names the temporary folder if it is full. The error of a failed write has no path, so it suggests the medium."""
+    try:
+        yield
+    except OSError as error:
+        if error.errno not in (errno.ENOSPC, errno.EDQUOT):
+            raise
+        raise medium_error("no_temporary_space", path=work.parent) from error
 
 
 def _list_source_folders(

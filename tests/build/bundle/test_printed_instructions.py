@@ -102,7 +102,7 @@ def test_bundle_says_when_a_medium_is_needed(
     assert run(["bundle", str(tmp_path / "dist/small"), "-o", str(tmp_path)]) == 0
     output = capsys.readouterr().out
     assert has_command_message(output, "bundle", "next_packages") == bool(packages)
-    assert ("pvegen medium --first-visit DIR" in output) == has_medium
+    assert ("pvegen medium --first-visit DIR --keyring FILE" in output) == has_medium
 
 
 @pytest.mark.parametrize(

@@ -100,6 +100,26 @@ def test_the_needed_secrets_have_no_token_and_no_optional_password(dist: Path) -
     assert entries == {"user/anna@pve", "account/bob", "file/etc/token", *of_each_node}
 
 
+@pytest.mark.parametrize(("suffix", "is_replaced"), [(".tar", False), (".html", True)])
+def test_a_failed_write_keeps_the_earlier_sealed_file_or_shows_the_new_key(
+    dist: Path, sealings: Sealings, monkeypatch: pytest.MonkeyPatch, suffix: str, is_replaced: bool
+) -> None:
+    write_files(Path("out"), {"small.sealed": "earlier"})
+    write_atomically = file.write_atomically
+
+    def write_unless_full(path: Path, data: bytes) -> None:
+        if path.suffix == suffix:
+            raise UserError("The disk is full.")
+        write_atomically(path, data)
+
+    screen = Screen()
+    monkeypatch.setattr(file, "write_atomically", write_unless_full)
+    monkeypatch.setattr(sys, "stderr", screen)
+    assert run_with_error_handling(run, ["bundle", "-o", "out", str(dist / "small"), "--seal-from", "secrets"]) == 1
+    assert (Path("out/small.sealed").read_bytes() != b"earlier") == is_replaced
+    assert (sealed.format_key(sealings["small"][1]) in screen.getvalue()) == is_replaced
+
+
 def test_a_folder_is_sealed_and_only_the_terminal_gets_the_key(
     dist: Path, sealings: Sealings, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_command_message
 
 from pvegen import targets
 from pvegen.commands.password import prompt_password
@@ -292,3 +293,12 @@ def test_failed_write_leaves_no_partial_file() -> None:
     )  # fmt: skip
     assert done.returncode == 1 and "cannot write cluster.toml" in done.stderr
     assert os.listdir() == []
+
+
+def test_a_password_in_another_encoding_is_no_bug(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr("getpass.getpass", lambda _: "hüsh".encode("latin-1").decode())
+    monkeypatch.setattr(sys.stdin, "isatty", lambda: True)
+    assert errors.run_with_error_handling(lambda _: len(prompt_password("Password: ")), []) == 1
+    assert has_command_message(capsys.readouterr().err, "run", "password_encoding")

@@ -309,9 +309,9 @@ def test_answer_files_are_readable_only_by_their_owner(workstation: Path, capsys
 @pytest.mark.parametrize(
     ("present", "added"),
     [
-        (b"", b"/pve1.toml\n/pve2.toml\n/pve3.toml\n"),
-        (b"# caf\xe9\r\n/pve2.toml\r\n/venv", b"\n/pve1.toml\n/pve3.toml\n"),
-        (b"*\n!*.toml\n", b"/pve1.toml\n/pve2.toml\n/pve3.toml\n"),
+        (b"", b"/pve1.toml\n/pve2.toml\n/pve3.toml\n/pve1.iso\n/pve2.iso\n/pve3.iso\n"),
+        (b"# caf\xe9\r\n/pve2.toml\r\n/venv", b"\n/pve1.toml\n/pve3.toml\n/pve1.iso\n/pve2.iso\n/pve3.iso\n"),
+        (b"*\n!*.toml\n", b"/pve1.toml\n/pve2.toml\n/pve3.toml\n/pve1.iso\n/pve2.iso\n/pve3.iso\n"),
         (b"*\n", b""),
     ],
 )

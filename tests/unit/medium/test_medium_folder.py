@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import signal
 from pathlib import Path
@@ -13,7 +14,7 @@ from helpers.library_support import write_files
 from helpers.medium_support import write_file
 from helpers.messages import has_command_message
 
-from pvegen.medium.creation import _create_work_folder
+from pvegen.medium.creation import _create_work_folder, _explain_full_disk
 from pvegen.medium.folder import write_medium
 from pvegen.medium.ownership import list_files, require_own_folders
 from pvegen.medium.resolver import Package
@@ -44,6 +45,13 @@ def assert_refused(medium: Path, key: str) -> None:
     with pytest.raises(UserError) as error:
         refresh(medium, "system/pool/new.deb")
     assert has_command_message(str(error.value), "medium", key) and list_files(medium) == before
+
+
+def test_a_full_temporary_folder_is_named(tmp_path: Path) -> None:
+    with pytest.raises(UserError) as error, _explain_full_disk(tmp_path / "work"):
+        raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+    assert has_command_message(str(error.value), "medium", "no_temporary_space")
+    assert str(tmp_path) in str(error.value)
 
 
 def test_only_files_of_an_earlier_run_are_deleted(medium: Path) -> None:
