@@ -148,6 +148,7 @@ def judge_receipt_files(receipt: bytes, folder: Path, monkeypatch: pytest.Monkey
     """Returns the status of `pvegen receipts`, which also decides for `pvegen status` and `pvegen run verify`."""
     monkeypatch.setattr(built, "find_build", lambda _: BUILT)
     monkeypatch.setattr(receipt_input, "find_edited_description", lambda _: "")
+    monkeypatch.setattr(receipt_input, "list_outdated_receipts", lambda *_: [])
     for node, content in list_receipts(receipt).items():
         (folder / node).write_bytes(content)
     return show_receipts([folder / node for node in BUILT.order], built=None, html=None, seen=(), form="text")
