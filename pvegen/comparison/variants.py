@@ -63,7 +63,8 @@ def list_alternative_values(leaf: Leaf) -> list[Any]:
     if isinstance(kind, MapOf):
         return list(_vary_map(kind, leaf.value or FrozenMap(), example))
     if leaf.path[-1] == "unset":  # its items are keys, of which a similar text is none
-        return [leaf.value[:i] + leaf.value[i + 1 :] for i in range(len(leaf.value))] or [tuple(example)]
+        names = leaf.value or ()
+        return [names[:i] + names[i + 1 :] for i in range(len(names))] or [tuple(example)]
     if isinstance(kind, ListOf):
         items = leaf.value or (None,)
         changed = [_pick_alternative_value(kind.item, item, example[0], quoted) for item in items]

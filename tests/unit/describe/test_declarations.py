@@ -13,8 +13,9 @@ def test_trace_finds_another_value_for_every_key_from_its_example() -> None:
     without = set()
     for name, key in KEYS.items():
         if not isinstance(key.kind, type):
-            [first] = variants.list_alternative_values(variants.Leaf((), key, None))
-            if not variants.list_alternative_values(variants.Leaf((), key, first)):
+            path = (name.split()[-1],)
+            [first] = variants.list_alternative_values(variants.Leaf(path, key, None))
+            if not variants.list_alternative_values(variants.Leaf(path, key, first)):
                 without.add(name)
     # These keys have only one valid value.
     assert without == {"[[sdn.dns]] type", "[[sdn.zone]] dhcp", "[[realm]] tfa_type"}
