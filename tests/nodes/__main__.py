@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import argparse
 import functools
+import multiprocessing
 import os
 import re
 import sys
@@ -23,6 +24,9 @@ from .needless_refusals import run_trial_against_release
 from .shrink import shrink_node
 from .trial_result import TrialResult
 from .words import NodeSpec, generate_spec, parse_spec
+
+# A worker that is started in another way cannot import the functions of a package's __main__.
+FORK = multiprocessing.get_context("fork")
 
 
 def attempt(release: Path, words: NodeSpec, *, with_plan: bool = False) -> TrialResult:
@@ -66,7 +70,7 @@ def main() -> int:
         parser.error(str(wrong))
     violations: dict[tuple[str, str], list[tuple[NodeSpec, Violation]]] = {}
     ends: Counter[str] = Counter()
-    with tempfile.TemporaryDirectory() as folder, ProcessPoolExecutor(asked.jobs) as pool:
+    with tempfile.TemporaryDirectory() as folder, ProcessPoolExecutor(asked.jobs, FORK) as pool:
         tried = functools.partial(attempt, check_out_release(Path(folder, "release")), with_plan=asked.plan)
         for done in as_completed([pool.submit(tried, words) for words in nodes]):
             result = done.result()

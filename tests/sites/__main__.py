@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import multiprocessing
 import os
 import sys
 import tempfile
@@ -15,6 +16,9 @@ from sandbox.once import use_cache_folder
 from .administrator import SiteResult, set_up_site
 from .rules import Violation
 from .spec import SiteSpec, generate_spec, parse_spec
+
+# A worker that is started in another way cannot import the functions of a package's __main__.
+FORK = multiprocessing.get_context("fork")
 
 
 def attempt(spec: SiteSpec) -> SiteResult:
@@ -53,7 +57,7 @@ def main() -> int:
     passed = 0
     with (
         tempfile.TemporaryDirectory() as cache,
-        ProcessPoolExecutor(options.jobs, initializer=use_cache_folder, initargs=(Path(cache),)) as pool,
+        ProcessPoolExecutor(options.jobs, FORK, initializer=use_cache_folder, initargs=(Path(cache),)) as pool,
     ):
         labels = {pool.submit(attempt, spec): label for label, spec in specs.items()}
         for future in as_completed(labels):
