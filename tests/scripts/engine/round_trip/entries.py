@@ -37,6 +37,9 @@ class Entry:
     skip: str = ""
     kernel: str = ""
     faults: list[str] = field(default_factory=list)
+    key_faults: list[str] = field(default_factory=list)
+    further_keys: list[str] = field(default_factory=list)
+    fixed_keys: list[str] = field(default_factory=list)
     is_manual: bool = False
     has_effect: bool = True
 

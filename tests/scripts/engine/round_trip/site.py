@@ -7,6 +7,7 @@ import hashlib
 import re
 import shutil
 import tempfile
+import tomllib
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -94,7 +95,7 @@ class Site(Nodes):
 
     def add_entry(self, description: Table) -> list[str]:
         """Applies a description, gives the requested secrets, and returns the tasks that are left."""
-        self.rebuild(_fill_placeholders(format_description(description)))
+        self._build(description)
         output = self._apply_everywhere()
         for name in dict.fromkeys(list_requested_secrets(output)):
             self._give_secret(name)
@@ -106,7 +107,7 @@ class Site(Nodes):
 
     def delete_entry(self, description: Table) -> list[str]:
         """Applies a description through confirmed plans, and returns the IDs of the failures of verify."""
-        self.rebuild(_fill_placeholders(format_description(description)))
+        self._build(description)
         for name, box in self.node.items():
             if "\nmark on-trial\n" in make_plan(box, path=f"/root/{name}.sh"):
                 self._apply_on_trial("--plan", PLAN)
@@ -114,6 +115,16 @@ class Site(Nodes):
                 self.apply(name, "--plan", PLAN).expect(0)
             self.wait_for_replication()
         return [fault for name in self.node for fault in self.verify(name).failure_ids]
+
+    def _build(self, description: Table) -> None:
+        """Installs the scripts. Where the nodes trust each other by key, it first pastes in their keys."""
+        if description.get("ssh", {}).get("trust") == "keys":
+            nodes = [
+                node | tomllib.loads(self[node["name"]].run(f"sh /root/{node['name']}.sh keys").check().stdout)
+                for node in description["node"]
+            ]
+            description = description | {"node": nodes}
+        self.rebuild(_fill_placeholders(format_description(description)))
 
     def _apply_everywhere(self) -> str:
         return "".join(self.apply(name).expect(0).stdout for name in self.node)
@@ -135,13 +146,22 @@ class Site(Nodes):
 
 
 @contextmanager
-def open_site(entry: Entry, folder: Path) -> Iterator[Site]:
-    """Yields nodes that have applied the description without the entry. The folder gets its source files."""
+def provide_sources(entry: Entry, folder: Path) -> Iterator[None]:
+    """Writes the entry's source files into the folder, and lets descriptions read them."""
     _write_sources(entry, folder)
     support.use_source_folder(folder)
+    try:
+        yield
+    finally:
+        support.use_source_folder(None)
+
+
+@contextmanager
+def open_site(entry: Entry, folder: Path) -> Iterator[Site]:
+    """Yields nodes that have applied the description without the entry. The folder gets its source files."""
     count = len(entry.describe_before()["node"])
     text = format_description(Entry("", "", nodes=count).describe_before())
-    try:
+    with provide_sources(entry, folder):
         saved = make_once(f"round trip of {text}", lambda: _set_up(text))
         with _create_site(text, saved) as site:
             if count > 1:
@@ -151,8 +171,15 @@ def open_site(entry: Entry, folder: Path) -> Iterator[Site]:
             if entry.context:
                 site.add_entry(entry.describe_before())
             yield site
-    finally:
-        support.use_source_folder(None)
+
+
+def is_valid_description(description: Table) -> bool:
+    """Returns whether the description has no errors. It needs provide_sources."""
+    try:
+        support.load_view(_fill_placeholders(format_description(description)))
+    except AssertionError:
+        return False
+    return True
 
 
 def _list_tasks(output: str) -> list[str]:
