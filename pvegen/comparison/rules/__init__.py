@@ -67,7 +67,7 @@ def _assess_deleted_key(edit: Edit) -> list[ChangedStep] | None:
     if deleted.fate == Fate.KEEPS_VALUE:
         return edit.set_risk(Risk.LEFT_UNCHANGED)
     if deleted.fate == Fate.RESET:
-        return edit.steps
+        return edit.set_risk(Risk.CLUSTER_WIDE, lambda step: step.risk == Risk.LEFT_UNCHANGED)
     risk = (
         Risk.WIDENS_BACKUP
         if deleted.fate == Fate.WIDENED and not is_replaced(old, edit.path, new)

@@ -274,7 +274,8 @@ def test_a_script_has_only_the_ceph_code_that_it_uses(tmp_path: Path, more: str,
     script = workstation.render_scripts(
         workstation.load_view_from_text(describe(more=more, nodes=NODES[:3]), tmp_path)
     )[0]
-    assert {chapter.name for chapter in script.chapters if chapter.name.startswith("ceph")} == {"ceph", *chapters}
+    names = {chapter.name for chapter in script.chapters if chapter.name.startswith("ceph")}
+    assert names == {"ceph", "ceph-health", *chapters}
 
 
 @pytest.mark.parametrize(("keys", "initial"), [("", "--data-pool cold-data"), ('data_pool = "cold-data"', None)])

@@ -35,7 +35,7 @@ def is_unused(
         },
     }
     cases = "".join(f"{word}) echo {shlex.quote(json.dumps(one))} ;;\n" for word, one in answers.items())
-    commands = f"""{read_chapters("ceph", "ceph-crush", "ceph-pools")}
+    commands = f"""{read_chapters("ceph", "ceph-health", "ceph-crush", "ceph-pools")}
         ask_ceph() {{ case $1 in {silent}) return 1 ;; {cases} esac; }}
         call=check osd_map='{osds}' ceph_pool={pool} pool_application={"rbd" if pool == "guests" else "cephfs"}
         is_pool_unused; echo "$? $pool_is_unused"
