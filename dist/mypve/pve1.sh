@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='873b060f00f1cdc03bfc93e13a6ffa31f7cd26af23784f1e48e36194f8911b89'
+digest='081cfe4bc4200a6d535d8735e9c2ff69e4f5df5cb6249bc8883950ed5214ec4a'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -8458,7 +8458,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 84c15ab1b9588d103abeb41e9241458361ce4be09a67620849dfaee482429f4a
+# RUNTIME 0.17.0 etcnet 6a491d17d93bab163d78c82c3f77326460f78916d8e7c968331c5ada814f418f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -15689,7 +15689,7 @@ summarize_findings() {
 # take it, or for each "node".
 get_secret_scope() {
     case ${1%%/*} in
-        account | file) echo nodes ;;
+        account | file | value) echo nodes ;;
         certificate | subscription) echo node ;;
         *) echo cluster ;;
     esac

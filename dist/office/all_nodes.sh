@@ -2490,6 +2490,7 @@ is_secret_absent() {
             account/*) getent shadow "${1#*/}" | grep -q -e "^[^:]*:[!*]*:" ;;
             certificate) [ -d /etc/pve/local ] && [ ! -e /etc/pve/local/pveproxy-ssl.pem ] ;;
             subscription) [ ! -e /etc/subscription ] ;;
+            value/*) [ ! -e "/var/lib/pvegen/$2/values/${1#*/}" ] ;;
             file/*)
                 path=${1#file}
                 [ -e "$path" ] || exit 0
@@ -2497,7 +2498,7 @@ is_secret_absent() {
                 dpkg-query -W -f "\${Conffiles}\n" | grep -q -x -F -e " $path ${checksum%% *}"
                 ;;
             *) false ;;
-        esac' sh "$1" </dev/null >/dev/null
+        esac' sh "$1" "$cluster" </dev/null >/dev/null
 }
 
 # open_sealed_file: returns whether $sealed_text is available. The first call asks for the key, until it fits or the
@@ -4440,7 +4441,7 @@ summarize_findings() {
 # take it, or for each "node".
 get_secret_scope() {
     case ${1%%/*} in
-        account | file) echo nodes ;;
+        account | file | value) echo nodes ;;
         certificate | subscription) echo node ;;
         *) echo cluster ;;
     esac

@@ -32,6 +32,7 @@ KINDS = {
     "subscription": SecretKind(form="line", scope="node", precedes_plan=True),
     "token": SecretKind("token"),
     "user": SecretKind(is_chosen=True),
+    "value": SecretKind(form="line", scope="nodes"),
 }
 """The kinds by the first part of a secret's name. Any other secret is the password of a cluster-wide object."""
 

@@ -20,7 +20,7 @@ def list_prompted_secrets(script: Script) -> Iterator[str]:
     """
     steps = {step.name: step.values for step in script.steps}
     for name in script.values["secrets"].split():
-        if name in ("subscription", "certificate") or name.startswith("file/"):
+        if name in ("subscription", "certificate") or name.startswith(("file/", "value/")):
             yield name
     for account in steps.get("accounts", {}).get("accounts", ()):
         if account["needs_password"]:

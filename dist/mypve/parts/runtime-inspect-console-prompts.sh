@@ -18,7 +18,7 @@ summarize_findings() {
 # take it, or for each "node".
 get_secret_scope() {
     case ${1%%/*} in
-        account | file) echo nodes ;;
+        account | file | value) echo nodes ;;
         certificate | subscription) echo node ;;
         *) echo cluster ;;
     esac

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='88b5d1f61442061f70315710134fcc4b6aeb8c31f7a99271898d77ad8b9b03e9'
+digest='565af5a06fd7c87ac91340e12da4c496be0fba8c82a9878ee97c451898712418'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

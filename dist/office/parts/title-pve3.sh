@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='81ddb9acf231a5857e39e30fe3670e3dc33511b8f01c0bce301bed961ad0c26b'
+digest='8203d4985caf649f4557a836e6414126e32faf2c663f964343822f661dd2d605'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
