@@ -47,6 +47,12 @@ def run(shell: ShellRunner, commands: str) -> ShellResult:
     return shell.run(f'{CONDITION}{commands}\nshow\nexit "$bad"')
 
 
+def test_a_file_in_two_trees_is_saved_without_a_warning(shell: ShellRunner) -> None:
+    result = run(shell, f"list_app_inputs() {{ echo /etc/app; echo {FILE}; }}; guard_site_code")
+    assert (result.status, result.stderr) == (0, "")
+    assert [path.read_text() for path in shell.get_path(f"{STORE}/journal/saved").rglob("conf")] == ["old\n"]
+
+
 @pytest.mark.parametrize(
     "commands",
     [
