@@ -35,6 +35,7 @@ described_host_keys={{ host_keys | join(",") | string }} # NODE TYPE DATA, separ
 joins_by_api={{ ("yes" if by_api else "") | string }} admits_keys={{ ("yes" if admits_keys else "") | string }}
 join_minutes={{ join_minutes }} apply_minutes={{ apply_minutes }} # the longest times that a join and an apply can take
 qdevice_address={{ qdevice_address | string }}
+described_secret_versions={{ secret_versions | join(" ") | string }} # NAME=VERSION
 here=$(uname -n)
 here=${here%%.*}
 # Each node keeps the files of this run here. On this node, $results has the plans, receipts and output of all nodes.

@@ -60,6 +60,9 @@ if [ "$copy" = "$0" ]; then
             ${PVEGEN_TIME:+PVEGEN_TIME="$PVEGEN_TIME"} \
             ${PVEGEN_RETURNS:+PVEGEN_RETURNS="$PVEGEN_RETURNS"} \
             ${PVEGEN_APPLIES:+PVEGEN_APPLIES=yes} \
+{% if secrets %}
+            ${PVEGEN_SEALED_VERSION:+PVEGEN_SEALED_VERSION="$PVEGEN_SEALED_VERSION"} \
+{% endif %}
 {% if uses_apt %}
             PVEGEN_PROXY_VARIABLES="${http_proxy:+ http_proxy}${https_proxy:+ https_proxy}" \
 {% endif %}

@@ -36,6 +36,7 @@ described_host_keys='' # NODE TYPE DATA, separated by commas
 joins_by_api='' admits_keys='yes'
 join_minutes=13 apply_minutes=51 # the longest times that a join and an apply can take
 qdevice_address=''
+described_secret_versions='' # NAME=VERSION
 here=$(uname -n)
 here=${here%%.*}
 # Each node keeps the files of this run here. On this node, $results has the plans, receipts and output of all nodes.
@@ -2118,6 +2119,7 @@ apply_and_verify() {
         if ! offer_secrets "$driven_nodes" && ! can_remove_more; then break; fi
         apply_further_changes || break
     done
+    report_unused_sealed_secrets
     close_admissions
     if [ -n "$has_new_member" ]; then stop_for_manual_steps; fi
     verify_nodes
@@ -2345,11 +2347,13 @@ describe_progress() {
 offered_secrets='' # a run asks for each secret only once
 has_explained_prompts=''
 
-# offer_secrets NODES [FILTER]: asks for the secrets that these nodes lack, and for whose names the command FILTER
-# succeeds. Returns whether any was set.
+# offer_secrets NODES [FILTER]: asks for the secrets that are missing or due on these nodes, and for whose names the
+# command FILTER succeeds. An optional secret is set only from the sealed file. Returns whether any was set.
 offer_secrets() {
     has_terminal || return 1
     has_new_secret=''
+    # Setting a secret replaces the node's output.
+    optional_secrets=$(with_results output "$1" sed -n 's/^    # optional: //p')
     for missing_secret in $(with_results receipt "$1" list_missing_secrets); do
         if is_word "$missing_secret" "$offered_secrets" || ! "${2:-true}" "$missing_secret"; then continue; fi
         offered_secrets="$offered_secrets $missing_secret"
@@ -2359,6 +2363,12 @@ offer_secrets() {
             nodes) offer_secret "$missing_secret" "$lacking_nodes" ;;
             node) for lacking_node in $lacking_nodes; do offer_secret "$missing_secret" "$lacking_node"; done ;;
         esac
+    done
+    for optional_secret in $optional_secrets; do
+        if is_word "$optional_secret" "$offered_secrets" || ! "${2:-true}" "$optional_secret"; then continue; fi
+        offered_secrets="$offered_secrets $optional_secret"
+        # A file without an index has no optional secrets, so its key would not help.
+        if has_sealed_index; then offer_sealed_secret "$optional_secret" "$first_node"; fi
     done
     [ -n "$has_new_secret" ]
 }
@@ -2379,14 +2389,14 @@ offer_secret() {
     secret_value=''
 }
 
-# set_secret NAME NODES [SEALED-ENTRY]: sets it on one node after another, and fails as soon as one of them does.
+# set_secret NAME NODES [SEALED-ENTRY VERSION]: sets it on one node after another, and fails as soon as one does.
 set_secret() {
     has_paused=''
     for receiving_node in $2; do
         if can_secret_lock_out "$1"; then expose_node "$receiving_node"; fi
         begin_node_change "$receiving_node"
         # The script writes a new token only to a pipe.
-        encode_secret "${3:-}" | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
+        encode_secret "${3:-}" | send_secret "$receiving_node" "$1" "${4:-}" 2>"$results/$receiving_node.output" | cat
         need_new_login "$receiving_node"
         if ! has_finished "$receiving_node"; then
             print_findings "$receiving_node"
@@ -2418,8 +2428,8 @@ encode_secret() {
     echo
 }
 
-# send_secret NODE NAME <LINES: runs the script's command "secret". Its output goes to standard error. A line without
-# its end was cut off, and sets nothing.
+# send_secret NODE NAME [VERSION] <LINES: runs the script's command "secret". Its output goes to standard error. A line
+# without its end was cut off, and sets nothing.
 send_secret() {
     case $secret_form in
         line) secret_options='--password-fd 0' ;;
@@ -2430,44 +2440,119 @@ send_secret() {
     # shellcheck disable=SC2016,SC2086 # for the node's shell; split into words
     start_script "$1" '
         ulimit -c 0
+        export PVEGEN_SEALED_VERSION="$1"
+        shift
         read -r first && read -r second || exit 1
         printf "%s\n" "$second" | base64 -d | {
             printf "%s\n" "$first" | base64 -d | sh "$script" "$@" 3>&1 >&2
-        } 4<&0' secret "$2" --tap $secret_options
+        } 4<&0' "${3:-}" secret "$2" --tap $secret_options
 }
 
-# --- Sealed secrets: the file CLUSTER.sealed of "pvegen bundle --seal", which is encrypted like a copy of /etc/pve
-# Its text is the line "pvegen-secrets 1 CLUSTER", and a line "ENTRY BASE64" for each secret. ENTRY is the secret's
-# name, or NAME/NODE if each node has its own value. That text and the key are only in this shell's memory and in pipes.
+# --- Sealed secrets: the file CLUSTER.sealed of "pvegen bundle --seal"
+# Its first line is the index, "pvegen-sealed 2 ENTRY=VERSION...", which only shows whether the key can help. The rest is
+# encrypted like a copy of /etc/pve. That text is the line "pvegen-secrets 1 CLUSTER", and a line "ENTRY BASE64 VERSION"
+# for each secret. ENTRY is the secret's name, or NAME/NODE if each node has its own value. The files of 0.16.0 have no
+# index and no versions. The text and the key are only in this shell's memory and in pipes.
 
-sealed_text='' has_asked_for_key=''
+sealed_text='' has_asked_for_key='' used_entries=''
+sealed_record=/etc/pve/pvegen-sealed # the checksum of the last file from which a secret was set
 
-# offer_sealed_secret NAME NODES: sets the secret from the sealed file on those nodes that have none. $unserved_nodes
-# are those that still need a prompt.
+# offer_sealed_secret NAME NODES: sets the secret from the sealed file on those nodes that have no value, or one that is
+# due. $unserved_nodes are those that still need a prompt.
 offer_sealed_secret() {
     unserved_nodes=$2
     secret_form=$(get_secret_form "$1")
     if [ "$secret_form" = token ] || [ -z "$(find_sealed_file)" ]; then return 0; fi
+    sealed_entry=$1
+    if [ "$(get_secret_scope "$1")" = node ]; then sealed_entry=$1/$2; fi
+    described_version=$(get_secret_version "$1" "$described_secret_versions")
+    has_current_entry "$sealed_entry" "$described_version" || return 0
     vacant_nodes=''
     for candidate_node in $2; do
-        if is_secret_absent "$1" "$candidate_node"; then
+        if is_secret_due "$1" "$candidate_node" "$described_version" || is_secret_absent "$1" "$candidate_node"; then
             vacant_nodes=${vacant_nodes:+$vacant_nodes }$candidate_node
         else
             need_answer "$?" "$candidate_node"
-            print_wrapped "$1: $candidate_node may already have a value, and a sealed secret replaces none."
+            print_wrapped "$1: $candidate_node may already have a value. Only a higher version in the description lets a sealed one replace it."
         fi
     done
     if [ -z "$vacant_nodes" ] || ! open_sealed_file; then return 0; fi
-    sealed_entry=$1
-    if [ "$(get_secret_scope "$1")" = node ]; then sealed_entry=$1/$vacant_nodes; fi
-    if ! print_sealed_value "$sealed_entry" >/dev/null; then return 0; fi
-    if set_secret "$1" "$vacant_nodes" "$sealed_entry"; then
-        has_new_secret=yes
+    # Unlike the index, the decrypted text is authenticated.
+    has_current_entry "$sealed_entry" "$described_version" || return 0
+    if set_secret "$1" "$vacant_nodes" "$sealed_entry" "$(find_sealed_version "$sealed_entry")"; then
+        has_new_secret=yes used_entries="$used_entries $sealed_entry"
         unserved_nodes=$(drop_words "$2" "$vacant_nodes")
         print_wrapped "$sealed_entry: set from the sealed file."
     else
         print_wrapped "$sealed_entry: could not be set from the sealed file."
     fi
+}
+
+# has_current_entry ENTRY VERSION: returns whether the sealed file has a value of at least that version. An older one
+# may have leaked, so it does not even fill a gap.
+has_current_entry() {
+    sealed_version=$(find_sealed_version "$1") || return 1
+    if [ "$sealed_version" -ge "$2" ]; then return 0; fi
+    print_wrapped "$1: the sealed file has no value of version $2. Seal a new one with the present description."
+    return 1
+}
+
+# find_sealed_version ENTRY: prints its version. Fails if the sealed file has no such entry.
+find_sealed_version() {
+    if sealed_entries=$(list_sealed_entries); then
+        find_secret_version "$1" "$sealed_entries"
+    else
+        echo 1 # a file without an index may have any secret
+    fi
+}
+
+# list_sealed_entries: prints a line ENTRY=VERSION for each. Fails if the file is not open, and has no index.
+list_sealed_entries() {
+    if [ -n "$sealed_text" ]; then
+        printf '%s\n' "$sealed_text" | awk 'NR > 1 { print $1 "=" (NF > 2 ? $3 : 1) }'
+    else
+        print_sealed_index | tr ' ' '\n' | sed 1,2d | grep -e .
+    fi
+}
+
+# print_sealed_index: prints the index, without control characters. Fails if the file has none.
+print_sealed_index() {
+    head -n 1 "$(find_sealed_file)" | tr -c -d '\n -~' | grep -e '^pvegen-sealed 2\( \|$\)'
+}
+
+has_sealed_index() {
+    [ -n "$(find_sealed_file)" ] && print_sealed_index >/dev/null
+}
+
+# is_secret_due NAME NODE VERSION: returns whether the node has recorded a lower version for the secret.
+is_secret_due() {
+    if [ "$3" = 1 ]; then return 1; fi
+    # shellcheck disable=SC2016 # for the node's shell
+    recorded_versions=$(query_node "$2" sh -c '[ -L /etc/pve/local ] && { [ ! -e "$1" ] || cat "$1"; }' sh \
+        "$(get_secret_version_file "$(get_secret_scope "$1")" "$cluster")" </dev/null) || {
+        need_answer "$?" "$2"
+        fail_on_node "$2" "the version of $1 cannot be read. $(print_last_error)"
+    }
+    [ "$(get_secret_version "$1" "$recorded_versions")" -lt "$3" ]
+}
+
+# report_unused_sealed_secrets: says what this run has not taken from a sealed file that is new to the site.
+report_unused_sealed_secrets() {
+    sealed_file=$(find_sealed_file)
+    if [ -z "$sealed_file" ]; then return 0; fi
+    sealed_checksum=$(sha256sum <"$sealed_file" | cut -c 1-64)
+    if grep -q -s -x -F -e "$sealed_checksum" "$sealed_record"; then return 0; fi
+    sealing_rule='A sealed value replaces another one only if [secret_versions] in the description has a higher version for it.'
+    if [ -z "$used_entries" ]; then
+        print_wrapped "$sealed_file was not used: no secret was set from this sealed file. $sealing_rule"
+        return 0
+    fi
+    unused_entries=$(drop_words "$(list_sealed_entries | sed 's/=[0-9]*$//' | tr '\n' ' ')" "$used_entries")
+    if [ -n "$unused_entries" ]; then
+        print_wrapped "Not used from the sealed file: $(join_words "$unused_entries"). $sealing_rule"
+    fi
+    # A file in the unmounted folder would keep pmxcfs from starting. Without the record, the next run repeats a notice.
+    if [ -L /etc/pve/local ]; then printf '%s\n' "$sealed_checksum" 2>/dev/null >"$sealed_record"; fi
 }
 
 # find_sealed_file: prints its path. It is beside the archive, or in an ISO image beside this script.
@@ -2481,7 +2566,7 @@ find_sealed_file() {
 
 # is_secret_absent NAME NODE: returns whether the node has no value at all. A script also requests its own secrets if a
 # password is locked, a file was edited, or a certificate or subscription has expired. A package's unmodified
-# configuration file is no secret.
+# configuration file is no secret. A cluster-wide secret that is not due is requested only if it is absent.
 is_secret_absent() {
     if [ "$(get_secret_scope "$1")" = cluster ]; then return 0; fi
     # shellcheck disable=SC2016 # for the node's shell
@@ -2507,7 +2592,7 @@ open_sealed_file() {
     if [ -z "$has_asked_for_key" ]; then
         has_asked_for_key=yes
         sealed_file=$(find_sealed_file)
-        print_wrapped '' "Some secrets are missing. To open $sealed_file, type its key. Nothing is shown as you type."
+        print_wrapped '' "Some secrets need a value. To open $sealed_file, type its key. Nothing is shown as you type."
         # shellcheck disable=SC3045 # all supported shells have it
         ulimit -c 0 # a core file would contain the secrets
         while typed_key=$(read_hidden_line 'Key of the sealed secrets (Enter to type each secret instead): '); do
@@ -2524,7 +2609,10 @@ try_typed_key() {
         print_wrapped 'This key has a typing error. It has 25 characters, and none is 0, 1, I, L or O. Type it again.'
         return 1
     fi
-    sealed_text=$(printf '%s\n' "$typed_key" | normalize_sealing_key | decrypt_copy "$1")
+    first_encrypted_line=1
+    if has_sealed_index; then first_encrypted_line=2; fi
+    sealed_text=$(tail -n "+$first_encrypted_line" "$1" >"$results/sealed" &&
+        printf '%s\n' "$typed_key" | normalize_sealing_key | decrypt_copy "$results/sealed")
     case $? in
         0)
             if [ "$(printf '%s\n' "$sealed_text" | sed -n 1p)" = "pvegen-secrets 1 $cluster" ]; then return 0; fi
@@ -5144,6 +5232,27 @@ read_removed_access() {
         list_time != "" { $1 = list_time }
         NF == 3 && $1 ~ /^[0-9]+$/ && is_access_item($2, $3) && !seen[$2, $3]++
     ' "$removal_dates" list_time="$(run_query stat -c %Y "$removal_names")" "$removal_names"
+}
+
+# get_secret_version_file SCOPE CLUSTER: prints the path of the list of the versions under which secrets were set.
+get_secret_version_file() {
+    if [ "$1" = cluster ]; then echo /etc/pve/pvegen-secret-versions; else echo "/var/lib/pvegen/$2/secret-versions"; fi
+}
+
+# get_secret_version NAME LIST: prints the secret's version.
+get_secret_version() {
+    find_secret_version "$1" "$2" || echo 1
+}
+
+# find_secret_version NAME LIST: prints the secret's version. Fails if the list lacks the secret.
+find_secret_version() {
+    printf '%s\n' "$2" | secret_name=$1 awk '{
+        for (i = 1; i <= NF; i++) {
+            if (!match($i, /=[1-9][0-9]*$/) || RLENGTH > 10) continue
+            if (substr($i, 1, RSTART - 1) == ENVIRON["secret_name"]) version = substr($i, RSTART + 1)
+        }
+    }
+    END { if (version == "") exit 1; print version }'
 }
 
 # print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='565af5a06fd7c87ac91340e12da4c496be0fba8c82a9878ee97c451898712418'
+digest='b6363aadb6abb95b2be7bd52af470fe669d0af96b94ffa8efb422f5fa5709878'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6588,7 +6588,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 6a491d17d93bab163d78c82c3f77326460f78916d8e7c968331c5ada814f418f
+# RUNTIME 0.17.0 etcnet 41ea56bea94a83dc5d402156c6f23cc3bfbcea1d6769807234214e6204894bb3
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6596,7 +6596,7 @@ list_replication_targets() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 771de725862eb839e077714bea3c9068577819ff1792304c90313f9aca3f1b5d
+# HANDS 7b4359cc027ad54dcd3d248f82d489a73f5ab6f6c1c03ba924999fec4f6af197
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -7735,6 +7735,8 @@ add_trees_to_journal() {
     if [ -s "$state_dir/journal/trees" ]; then return 0; fi
     # A revert removes each file of the trees that has no copy, so the list must be complete.
     tree_files=$(printf '%s\n' "$1" | list_files_below) || cannot_write
+    # One tree may be below another, and cp warns of a repeated file.
+    tree_files=$(printf '%s' "$tree_files" | sort -u) || cannot_write
     tree_files=$(printf '%s' "$tree_files" | grep -v -x -F -f "$state_dir/journal/files")
     if [ "$?" -gt 1 ]; then cannot_write; fi
     printf '%s' "$tree_files" | (cd / && xargs -d '\n' -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
@@ -9694,9 +9696,9 @@ main() {
         # Print the comment at the top of the script. A pipe cannot be read a second time.
         help) if [ -f "$script_file" ]; then sed -n '3,/^[^#]/s/^# \{0,1\}//p' "$script_file"; else say 'The comment at the top of the script lists all commands and options.'; fi ;;
         steps) phase=list && run_steps ;;
-        check | apply | verify) run_call ;;
-        rollback) confirm_rollback; run_call ;;
-        plan) call=check is_planning=yes && run_call ;;
+        check | apply | verify) run_call true ;;
+        rollback) confirm_rollback; run_call true ;;
+        plan) call=check is_planning=yes && run_call true ;;
         confirm) confirm_switch ;;
         copy-scripts) need_this_host && [ -f "$script_file" ] && copy_scripts "$node.sh" ;;
         copy-for-update) need_this_host && [ -f "$script_file" ] && copy_scripts_for_update ;;
@@ -9705,7 +9707,8 @@ main() {
     esac
 }
 
-# run_call: runs all steps twice: first to test their requirements without any change, then for their desired state.
+# run_call FUNCTION: runs all steps twice: first to test their requirements without any change, then for their desired
+# state. FUNCTION follows the last step.
 run_call() {
     trap '' PIPE # continue if the reader disconnects: the log and receipt are still written
     out 'TAP version 14'
@@ -9730,7 +9733,7 @@ END
     fi
     if [ "$call" = rollback ]; then roll_back; fi # this exits
     test_requirements
-    run_described_state
+    run_described_state "$1"
     finish
 }
 
@@ -9759,13 +9762,15 @@ test_requirements() {
     fi
 }
 
-# run_described_state: runs the phase "want", and then handles the objects that have left the description.
+# run_described_state FUNCTION: runs the phase "want" and FUNCTION, then handles the objects that have left the
+# description.
 run_described_state() {
     if [ "$call" = apply ]; then begin_changes; fi
     phase=want
     run_steps
     print_closing_notes
     subtest_end
+    "$1"
     out "1..$top"
     if [ "$call" = apply ]; then
         # The objects that this run has removed leave the record.
@@ -11751,7 +11756,9 @@ request_secret() {
     requested_secret=$1 tasks_before=$points_todo
     shift
     leave_to_people "$@"
-    if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
+    if [ "$points_todo" = "$tasks_before" ]; then return 0; fi
+    note "request: $requested_secret"
+    requested_secrets="${requested_secrets:-} $requested_secret"
 }
 
 # works COMMAND...: returns whether the command succeeds, and discards its output.

@@ -4,12 +4,12 @@ It is written beside the archive, because a file inside cannot vouch for it. Its
 """
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
 from pvegen.bundle.contents import Bundle, read_manifest
-from pvegen.bundle.sealed import get_sealed_name
+from pvegen.bundle.sealed import get_sealed_name, read_index
 from pvegen.bundle.start import list_packages_in_manifest
 from pvegen.comparison.built_folder import load_recorded_description
 from pvegen.compose import plan_node_scripts
@@ -30,6 +30,7 @@ class Site(NamedTuple):
     """What the page says about a site. The defaults fit any site.
 
     - `nodes`: their names and addresses, in the order of the setup.
+    - `secrets`: those that the technician must type, because the sealed file lacks them or has an older version.
     - `is_known`: whether the other fields come from the description. They do not for a site's own target.
     - `rejects_passwords`: whether a freshly installed node rejects root's password over SSH.
     - `member_commands`: what to run on the first node after its apply, if the others join at their own consoles.
@@ -72,7 +73,9 @@ def render_page(bundle: Bundle, archive: Path, data: bytes) -> str:
     files = list_files_for_stick(manifest, archive)
     checksum = hashlib.sha256(data).hexdigest()
     names = [script.removesuffix(".sh") for script in manifest.order]
-    site = _describe_site(manifest, names)
+    sealed_path = archive.with_name(get_sealed_name(manifest.cluster))
+    index = read_index(sealed_path.read_bytes()) if sealed_path.name in files else {}
+    site = _describe_site(manifest, names, index or {})
     values = {
         "what": "Visit",
         "cluster": bundle.cluster,
@@ -80,7 +83,8 @@ def render_page(bundle: Bundle, archive: Path, data: bytes) -> str:
         "first": names[0],
         "last": names[-1],
         "files": files,
-        "has_key": get_sealed_name(bundle.cluster) in files,
+        "has_key": sealed_path.name in files,
+        "has_unknown_sealed_secrets": index is None,
         "packages": list_packages_in_manifest(manifest),
         "is_change": CHANGE_RUNBOOK in bundle.files,
         "has_installation_script": INSTALL in manifest.runbook,
@@ -94,7 +98,7 @@ def render_page(bundle: Bundle, archive: Path, data: bytes) -> str:
     return PageRenderer("visit.j2").render_html(values)
 
 
-def _describe_site(manifest: Manifest, names: Sequence[str]) -> Site:
+def _describe_site(manifest: Manifest, names: Sequence[str], index: Mapping[str, int]) -> Site:
     targets = get_builtin_targets()
     view = load_recorded_description(manifest, targets)
     if view is None:
@@ -103,7 +107,13 @@ def _describe_site(manifest: Manifest, names: Sequence[str]) -> Site:
     target = targets.load(view.description.cluster.target)
     scripts = {script.node: script for script in plan_node_scripts(view, target)}
     tasks = [task for name in names for task in list_node_tasks(scripts[name], scripts)]
-    secrets = [secret for task in tasks for secret in task.facts.get("secrets", ())]
+    secrets = [
+        secret
+        for name in names
+        for task in list_node_tasks(scripts[name], scripts)
+        for secret in task.facts.get("secrets", ())
+        if index.get(secret, index.get(f"{secret}/{name}", 0)) < manifest.get_secret_version(secret)
+    ]
     addresses = {node.name: node.host for node in view.nodes}
     nics = {interface.name for node in view.nodes for interface in node.interfaces if interface.kind == "nic"}
     last_apply = list_node_tasks(scripts[names[-1]], scripts)[0]

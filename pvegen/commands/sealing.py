@@ -25,10 +25,15 @@ from pvegen.targets import get_builtin_targets
 
 
 class NeededSecret(NamedTuple):
-    """A secret that a cluster needs. `node` is empty unless each node has its own value."""
+    """A secret that a cluster takes. `node` is empty unless each node has its own value.
+
+    No console asks for an optional one, such as the client key of a realm.
+    """
 
     name: str
     node: str = ""
+    version: int = 1
+    is_optional: bool = False
 
     @property
     def entry(self) -> str:
@@ -37,10 +42,14 @@ class NeededSecret(NamedTuple):
 
 
 class Seal(NamedTuple):
-    """The sealed file of one cluster, and its key. Both are empty if no secret was given."""
+    """The sealed file of one cluster, and its key. Both are empty if no secret was given.
+
+    `omitted` are the required secrets that it lacks, and `optional` the optional ones that it has.
+    """
 
     cluster: str
     omitted: list[str]
+    optional: list[str]
     data: bytes = b""
     key: str = ""
 
@@ -60,13 +69,17 @@ def seal_bundles(bundles: Sequence[Bundle], folder: Path | None, *, prompts: boo
     for bundle, needed, values in zip(bundles, needs, given, strict=True):
         if prompts:
             values |= _prompt_for_secrets(bundle.cluster, [secret for secret in needed if secret.entry not in values])
-        seal = Seal(bundle.cluster, omitted=[secret.entry for secret in needed if secret.entry not in values])
+        seal = Seal(
+            bundle.cluster,
+            omitted=[secret.entry for secret in needed if secret.entry not in values and not secret.is_optional],
+            optional=[secret.entry for secret in needed if secret.entry in values and secret.is_optional],
+        )
         if values:
-            key = sealed.create_key()
-            seal = seal._replace(data=sealed.seal_secrets(bundle.cluster, values, key), key=key)
+            key, versions = sealed.create_key(), {secret.entry: secret.version for secret in needed}
+            seal = seal._replace(data=sealed.seal_secrets(bundle.cluster, values, key, versions), key=key)
         seals.append(seal)
 
-    if any(needs) and not any(seal.data for seal in seals):
+    if any(seal.omitted for seal in seals) and not any(seal.data for seal in seals):
         entries = dict.fromkeys(entry for seal in seals for entry in seal.omitted)
         raise make_user_error("seal", "nothing_given", names=", ".join(entries))
     return seals
@@ -80,25 +93,29 @@ def print_keys(seals: Sequence[Seal]) -> None:
             lines.append(format_message("seal", "omitted", cluster=seal.cluster, names=", ".join(seal.omitted)))
         elif not seal.data:
             lines.append(format_message("seal", "unneeded", cluster=seal.cluster))
+        if seal.optional:
+            lines.append(format_message("seal", "optional", cluster=seal.cluster, names=", ".join(seal.optional)))
     if keys := [f"  {seal.cluster}: {sealed.format_key(seal.key)}" for seal in seals if seal.key]:
-        lines += [format_message("seal", "keys"), *keys]
+        lines += [format_message("seal", "replaces_nothing"), format_message("seal", "keys"), *keys]
     sys.stdout.flush()
     print_wrapped(*lines, stream=sys.stderr)
 
 
 def list_needed_secrets(bundle: Bundle) -> list[NeededSecret]:
-    """Returns the secrets for which a first `apply` asks, except tokens, whose values Proxmox VE chooses."""
-    if sealed.TEXT_FORMAT.encode() not in bundle.files.get(ALL_NODES, b""):
+    """Returns the secrets that can be sealed, the optional ones last. Proxmox VE chooses the values of tokens."""
+    if sealed.INDEX_FORMAT.encode() not in bundle.files.get(ALL_NODES, b""):
         raise make_user_error("seal", "old_build", cluster=bundle.cluster)
     manifest = read_manifest(bundle.cluster, bundle.files)
     prompted = _find_prompted_secrets(manifest)
     needed = []
     for script in manifest.scripts:
         for name in list_secret_names(bundle.files[script.file]):
-            kind = get_secret_kind(name)
-            if kind.form != "token" and (prompted is None or name in prompted):
-                needed.append(NeededSecret(name, script.node if kind.scope == "node" else ""))
-    return list(dict.fromkeys(needed))
+            kind, version = get_secret_kind(name), manifest.get_secret_version(name)
+            is_optional = prompted is not None and name not in prompted
+            # A folder may serve several clusters, so it gives no password to an account that has only keys here.
+            if kind.form != "token" and (kind.scope == "cluster" or not is_optional):
+                needed.append(NeededSecret(name, script.node if kind.scope == "node" else "", version, is_optional))
+    return sorted(dict.fromkeys(needed), key=lambda secret: secret.is_optional)
 
 
 def _find_prompted_secrets(manifest: Manifest) -> set[str] | None:
@@ -131,7 +148,10 @@ def _prompt_for_secrets(cluster: str, needed: Sequence[NeededSecret]) -> dict[st
     if needed:
         print_wrapped(format_message("seal", "prompts", cluster=cluster), stream=sys.stderr)
     values = {}
+    first_optional = next((secret for secret in needed if secret.is_optional), None)
     for secret in needed:
+        if secret is first_optional:
+            print_wrapped(format_message("seal", "optional_prompts"), stream=sys.stderr)
         while secret.entry not in values:
             try:
                 values[secret.entry] = _get_value(secret, SecretFiles())

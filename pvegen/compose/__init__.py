@@ -14,10 +14,11 @@ from pvegen.compose import membership, network
 from pvegen.compose import node as host
 from pvegen.compose.cluster_build import plan_cluster_build
 from pvegen.compose.membership import joins_through_api, needs_ssh_trust
-from pvegen.compose.table_steps import collect_secret_names, plan_stage, plan_stage_with_site_steps
+from pvegen.compose.table_steps import plan_stage, plan_stage_with_site_steps
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import NO_NETWORK, Script, Step
 from pvegen.tables.certificate.plan import list_certificate_nodes
+from pvegen.tables.secret_names import collect_secret_names
 from pvegen.targets import Target
 
 __all__ = ["Script", "Step", "plan_node_script_by_index", "plan_node_scripts"]

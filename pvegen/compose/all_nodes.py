@@ -21,6 +21,7 @@ def plan_all_nodes_script(view: View) -> dict[str, dict[str, Any]]:
         "joined_members": [f"{node.name}={node.member}" for node in view.nodes if node.member],
         "host_keys": _list_host_keys(view),
         "qdevice_address": str(view.description.qdevice.address or ""),
+        "secret_versions": [f"{name}={number}" for name, number in (view.description.secret_versions or {}).items()],
         "by_api": joins_through_api(view),
         "admits_keys": view.description.ssh.trust == "password",
         "join_minutes": count_join_minutes(limits),

@@ -1,4 +1,4 @@
-"""Collects the steps and the secrets that the description's tables, such as [[storage]], add to a node's script.
+"""Collects the steps that the description's tables, such as [[storage]], add to a node's script.
 
 A stage is a fixed position among the built-in steps. For example, "packages" comes before the services of Proxmox VE
 start, and "cluster" after the node has joined. Each table declares planners: functions that return its steps for one
@@ -7,12 +7,10 @@ stage. Within a stage, the steps follow the order of `TABLES`. `view.tables` are
 A site step is the user's own shell code, from a [[step]] table.
 """
 
-from typing import get_args
-
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import Step
 from pvegen.tables import TABLES
-from pvegen.tables.declaration import Planner, SecretGroup, load_declaration
+from pvegen.tables.declaration import Planner, load_declaration
 from pvegen.tables.keys import Stage, TableKeys
 from pvegen.tables.site_steps.plan import plan_site_steps
 from pvegen.targets import Target
@@ -49,12 +47,3 @@ def plan_stage_with_site_steps(stage: Stage, view: View, target: Target, node: N
 
 def _list_planners(stage: Stage, table: type[TableKeys]) -> list[Planner]:
     return [planner for planner in load_declaration(table).planners if planner.stage == stage]
-
-
-def collect_secret_names(view: View, node: NodeView) -> dict[SecretGroup, list[str]]:
-    """Return the names that the `secret` command of a node's script accepts, by their kind."""
-    names: dict[SecretGroup, list[str]] = {group: [] for group in get_args(SecretGroup)}
-    for table in view.tables:
-        if secrets := load_declaration(table).secrets:
-            names[secrets.group] += secrets.list_names(view, node)
-    return names

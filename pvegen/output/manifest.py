@@ -104,6 +104,10 @@ class Manifest(NamedTuple):
         """Whether the description lists signers, so that its nodes get `pvegen-bundle`."""
         return bool((self.stated or {}).get("bundle", {}).get("signers"))
 
+    def get_secret_version(self, name: str) -> int:
+        """Returns the described version of a secret."""
+        return int((self.stated or {}).get("secret_versions", {}).get(name, 1))
+
     @property
     def digests(self) -> dict[str, str]:
         """The SHA-256 of each built file, except the manifest and SHA256SUMS."""

@@ -19,6 +19,18 @@ def list_prompted_secrets(script: Script) -> Iterator[str]:
     Examples are "subscription" and "storage/nas". The names are read from the template values of the script's steps.
     """
     steps = {step.name: step.values for step in script.steps}
+    required = list(_list_required_secrets(script, steps))
+    yield from required
+    # An optional secret is requested too if it has a version. Only the first node asks for cluster-wide ones.
+    for word in steps.get("versions", {}).get("versions", ()):
+        name = word.rpartition("=")[0]
+        if name in required or name not in script.values["secrets"].split():
+            continue
+        if script.values["creates"] or name.startswith("account/"):
+            yield name
+
+
+def _list_required_secrets(script: Script, steps: dict[str, Any]) -> Iterator[str]:
     for name in script.values["secrets"].split():
         if name in ("subscription", "certificate") or name.startswith(("file/", "value/")):
             yield name

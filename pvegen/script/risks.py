@@ -29,6 +29,7 @@ class Risk(StrEnum):
     MIRROR = "mirror"
     FILE_COMMAND = "file_command"  # a command runs as root when a file changes
     SECRET_FILE = "secret_file"
+    SECRET_VERSION = "secret_version"
     NAME_LOOKUPS = "name_lookups"
     CLUSTER_WIDE = "shared"  # the usual risk of users, storages and other cluster-wide objects
     REPLICATION_TARGET = "replication_target"

@@ -28,6 +28,7 @@ from pvegen.tables import (
     node_options,
     packages,
     qdevice,
+    secret_versions,
     site_steps,
     storage,
     subscription,
@@ -65,6 +66,8 @@ class AllTableKeys(
     # The firewall must let the ACME server in.
     acme.Keys,
     copies.Keys,
+    # It leaves out the secrets that earlier steps have reported as missing.
+    secret_versions.Keys,
     watch.Keys,
     # Removals follow all additions, so that a renamed object is never missing.
     exclusive.Keys,

@@ -25,6 +25,7 @@ apply_and_verify() {
         if ! offer_secrets "$driven_nodes" && ! can_remove_more; then break; fi
         apply_further_changes || break
     done
+    report_unused_sealed_secrets
     close_admissions
     if [ -n "$has_new_member" ]; then stop_for_manual_steps; fi
     verify_nodes

@@ -5,11 +5,13 @@
 offered_secrets='' # a run asks for each secret only once
 has_explained_prompts=''
 
-# offer_secrets NODES [FILTER]: asks for the secrets that these nodes lack, and for whose names the command FILTER
-# succeeds. Returns whether any was set.
+# offer_secrets NODES [FILTER]: asks for the secrets that are missing or due on these nodes, and for whose names the
+# command FILTER succeeds. An optional secret is set only from the sealed file. Returns whether any was set.
 offer_secrets() {
     has_terminal || return 1
     has_new_secret=''
+    # Setting a secret replaces the node's output.
+    optional_secrets=$(with_results output "$1" sed -n 's/^    # optional: //p')
     for missing_secret in $(with_results receipt "$1" list_missing_secrets); do
         if is_word "$missing_secret" "$offered_secrets" || ! "${2:-true}" "$missing_secret"; then continue; fi
         offered_secrets="$offered_secrets $missing_secret"
@@ -19,6 +21,12 @@ offer_secrets() {
             nodes) offer_secret "$missing_secret" "$lacking_nodes" ;;
             node) for lacking_node in $lacking_nodes; do offer_secret "$missing_secret" "$lacking_node"; done ;;
         esac
+    done
+    for optional_secret in $optional_secrets; do
+        if is_word "$optional_secret" "$offered_secrets" || ! "${2:-true}" "$optional_secret"; then continue; fi
+        offered_secrets="$offered_secrets $optional_secret"
+        # A file without an index has no optional secrets, so its key would not help.
+        if has_sealed_index; then offer_sealed_secret "$optional_secret" "$first_node"; fi
     done
     [ -n "$has_new_secret" ]
 }
@@ -41,14 +49,14 @@ offer_secret() {
 
 {!# A secret may lock the administrator out. expose_node records that risk, and pause_for_login waits for a test
     login, once until $has_paused is cleared. need_new_login ends the run if SSH to the node no longer works. #!}
-# set_secret NAME NODES [SEALED-ENTRY]: sets it on one node after another, and fails as soon as one of them does.
+# set_secret NAME NODES [SEALED-ENTRY VERSION]: sets it on one node after another, and fails as soon as one does.
 set_secret() {
     has_paused=''
     for receiving_node in $2; do
         if can_secret_lock_out "$1"; then expose_node "$receiving_node"; fi
         begin_node_change "$receiving_node"
         # The script writes a new token only to a pipe.
-        encode_secret "${3:-}" | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
+        encode_secret "${3:-}" | send_secret "$receiving_node" "$1" "${4:-}" 2>"$results/$receiving_node.output" | cat
         need_new_login "$receiving_node"
         if ! has_finished "$receiving_node"; then
             print_findings "$receiving_node"
@@ -83,8 +91,8 @@ encode_secret() {
 {!# On the node, $script is the node script. It reads the first decoded line from standard input, and the second (a
     private key) from descriptor 4. It writes a new API token to descriptor 3, which is this function's standard
     output. #!}
-# send_secret NODE NAME <LINES: runs the script's command "secret". Its output goes to standard error. A line without
-# its end was cut off, and sets nothing.
+# send_secret NODE NAME [VERSION] <LINES: runs the script's command "secret". Its output goes to standard error. A line
+# without its end was cut off, and sets nothing.
 send_secret() {
     case $secret_form in
         line) secret_options='--password-fd 0' ;;
@@ -95,8 +103,10 @@ send_secret() {
     # shellcheck disable=SC2016,SC2086 # for the node's shell; split into words
     start_script "$1" '
         ulimit -c 0
+        export PVEGEN_SEALED_VERSION="$1"
+        shift
         read -r first && read -r second || exit 1
         printf "%s\n" "$second" | base64 -d | {
             printf "%s\n" "$first" | base64 -d | sh "$script" "$@" 3>&1 >&2
-        } 4<&0' secret "$2" --tap $secret_options
+        } 4<&0' "${3:-}" secret "$2" --tap $secret_options
 }

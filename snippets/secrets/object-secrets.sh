@@ -17,6 +17,8 @@ want_secret_thing() {
         wait_for_secret "$1"
         plan_after_secret want_thing "$@"
         return 0
+    elif [ "$phase" = want ] && [ "$secret_option" != "${secret_option%\?}" ] && ! has_secret "$1"; then
+        note_optional_secret "$1"
     fi
     want_thing "$@"
 }

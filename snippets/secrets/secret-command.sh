@@ -25,5 +25,25 @@ call_secret() {
         file/etc/apt/*) only=apt-files ;;
         file/*) only=files ;;
     esac
-    run_call
+    run_call want_recorded_version
+}
+
+# want_recorded_version: records the version of $secret, if this run has set it. A run that is killed before that leaves
+# the secret due. For a sealed value, all_nodes.sh passes the version in PVEGEN_SEALED_VERSION.
+want_recorded_version() {
+    if [ "$bad" != 0 ]; then return 0; fi
+    # A repeated command succeeds for a token whose value is already in --token-file.
+    case $secret in token/*) [ -n "${is_new_token:-}" ] || return 0 ;; esac
+    new_version=${PVEGEN_SEALED_VERSION:-$(get_secret_version "$secret" "${secret_versions:-}")}
+    version_file=$(get_secret_version_file "$(get_secret_scope "$secret")" "$cluster")
+    version_lines=$(query_file "$version_file")
+    if [ "$(get_secret_version "$secret" "$version_lines")" = "$new_version" ] && ! has_unanswered_query; then
+        return 0
+    fi
+    subtest versions
+    step_of_secret=$step step=versions
+    differs "$secret" {{ m("secret.record", version=v("$new_version")) }} '' \
+        record_secret_version "$version_file" "$version_lines" "$secret" "$new_version"
+    subtest_end
+    step=$step_of_secret
 }

@@ -37,6 +37,8 @@ has_secret() {
         set -- "^$(printf '%s' "${secret_of%@pve}" | sed 's/%C[23]%../[^ -~]/g'):" shadow.cfg
     elif [ "$1" = "storage/$secret_of" ]; then
         set -- . "storage/$secret_of.pw" "$secret_of.cred" "ceph/$secret_of.keyring" "ceph/$secret_of.secret"
+    elif [ "$1" = "status.cfg/$secret_of" ]; then
+        set -- . "metricserver/$secret_of.pw"
     elif value_of "$1" client-key; then
         return 0
     else
@@ -67,7 +69,14 @@ want_secret() {
         same {{ m("secret.there", thing=v("$1")) }}
     elif [ -z "${2:-}" ]; then
         case $1 in user/*) wait_for_password "$1" ;; *) wait_for_secret "$1" ;; esac
+    else
+        note_optional_secret "$1"
     fi
+}
+
+# note_optional_secret OBJECT: marks an optional secret that Proxmox VE lacks, so that all_nodes.sh sets a sealed value.
+note_optional_secret() {
+    if [ -n "$makes" ] && [ "$call" != verify ]; then note "optional: $1"; fi
 }
 
 # ask_secret: reads the secret for $secret into $password, from the terminal or from --password-fd.
@@ -105,6 +114,7 @@ want_token() {
 # report_token_delivery: reports where the value of $token is. $token_by is empty if the token existed before this run.
 report_token_delivery() {
     if is_token_delivered; then
+        is_new_token=$token_by
         announce {{ m("secret.issued", file=v("${token_file:-/dev/tty}")) }}
     else
         token_wrong={{ m("secret.exists", token=v("$token")) }}

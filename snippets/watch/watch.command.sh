@@ -21,7 +21,7 @@ call_watch() {
         off)
             say {{ m("watch.ends") }}
             call=rollback only=watch call_typed='watch off'
-            run_call
+            run_call true
             ;;
         *)
             if [ -z "$accepted_step" ]; then wrong_call {{ m("watch.accept_what", again=v("$again")) }}; fi

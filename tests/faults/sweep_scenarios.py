@@ -127,13 +127,14 @@ def start_cluster_verify(_folder: Path) -> Iterator[Subject]:
 
 @contextmanager
 def start_secret(_folder: Path) -> Iterator[Subject]:
-    """A password is replaced, so that all runs are alike."""
+    """A password is replaced, so that all runs are alike. It has a version, so each run reads the record."""
+    text = f'{NODE}{LOGINS}[secret_versions]\n"user/anna@pve" = 2\n'
     with Sandbox("pve-9", "pve1") as box:
-        box.put(support.PLACE, support.build(NODE + LOGINS)["pve1"])
-        support.apply(box).expect(0)
+        box.put(support.PLACE, support.build(text)["pve1"])
+        support.apply(box).expect(2)
         _set_secrets(box)
         words = ("secret", "user/anna@pve", "--password-fd", "0")
-        yield _describe_node_script(box, NODE + LOGINS, *words, stdin=f"{SECRET}\n")
+        yield _describe_node_script(box, text, *words, stdin=f"{SECRET}\n")
 
 
 def _set_secrets(box: Sandbox) -> None:

@@ -25,7 +25,7 @@ def render_functions(cluster: str = "office") -> str:
     """Returns the script for pve1 and pve2, without the line that starts it."""
     values = {"cluster": cluster, "is_cluster": True, "nodes": ["pve1", "pve2"], "addresses": ["pve1=", "pve2="]}
     values |= {"joined_members": ["pve2=pve1"], "host_keys": [], "by_api": False, "admits_keys": True}
-    values |= {"join_minutes": 13, "apply_minutes": 45, "qdevice_address": ""}
+    values |= {"join_minutes": 13, "apply_minutes": 45, "secret_versions": [], "qdevice_address": ""}
     return Renderer().render_auxiliary_script(ALL_NODES, values).rpartition('main "$@"')[0]
 
 

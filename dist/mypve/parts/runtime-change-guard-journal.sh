@@ -55,6 +55,8 @@ add_trees_to_journal() {
     if [ -s "$state_dir/journal/trees" ]; then return 0; fi
     # A revert removes each file of the trees that has no copy, so the list must be complete.
     tree_files=$(printf '%s\n' "$1" | list_files_below) || cannot_write
+    # One tree may be below another, and cp warns of a repeated file.
+    tree_files=$(printf '%s' "$tree_files" | sort -u) || cannot_write
     tree_files=$(printf '%s' "$tree_files" | grep -v -x -F -f "$state_dir/journal/files")
     if [ "$?" -gt 1 ]; then cannot_write; fi
     printf '%s' "$tree_files" | (cd / && xargs -d '\n' -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write

@@ -25,9 +25,9 @@ main() {
         # Print the comment at the top of the script. A pipe cannot be read a second time.
         help) if [ -f "$script_file" ]; then sed -n '3,/^[^#]/s/^# \{0,1\}//p' "$script_file"; else say 'The comment at the top of the script lists all commands and options.'; fi ;;
         steps) phase=list && run_steps ;;
-        check | apply | verify) run_call ;;
-        rollback) confirm_rollback; run_call ;;
-        plan) call=check is_planning=yes && run_call ;;
+        check | apply | verify) run_call true ;;
+        rollback) confirm_rollback; run_call true ;;
+        plan) call=check is_planning=yes && run_call true ;;
         confirm) confirm_switch ;;
         copy-scripts) need_this_host && [ -f "$script_file" ] && copy_scripts "$node.sh" ;;
         copy-for-update) need_this_host && [ -f "$script_file" ] && copy_scripts_for_update ;;
@@ -36,7 +36,8 @@ main() {
     esac
 }
 
-# run_call: runs all steps twice: first to test their requirements without any change, then for their desired state.
+# run_call FUNCTION: runs all steps twice: first to test their requirements without any change, then for their desired
+# state. FUNCTION follows the last step.
 run_call() {
     trap '' PIPE # continue if the reader disconnects: the log and receipt are still written
     out 'TAP version 14'
@@ -61,7 +62,7 @@ END
     fi
     if [ "$call" = rollback ]; then roll_back; fi # this exits
     test_requirements
-    run_described_state
+    run_described_state "$1"
     finish
 }
 
@@ -90,13 +91,15 @@ test_requirements() {
     fi
 }
 
-# run_described_state: runs the phase "want", and then handles the objects that have left the description.
+# run_described_state FUNCTION: runs the phase "want" and FUNCTION, then handles the objects that have left the
+# description.
 run_described_state() {
     if [ "$call" = apply ]; then begin_changes; fi
     phase=want
     run_steps
     print_closing_notes
     subtest_end
+    "$1"
     out "1..$top"
     if [ "$call" = apply ]; then
         # The objects that this run has removed leave the record.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 33ffa06e7ea2f009976e7b2a41b967248c5d20f87c0f62d03c06943394fd7f00
+# HANDS b1e8a83913f64a690463fa1d39385083e0f7a1a349ccfd7f402fa6429bfa6e03
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -79,7 +79,9 @@ request_secret() {
     requested_secret=$1 tasks_before=$points_todo
     shift
     leave_to_people "$@"
-    if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
+    if [ "$points_todo" = "$tasks_before" ]; then return 0; fi
+    note "request: $requested_secret"
+    requested_secrets="${requested_secrets:-} $requested_secret"
 }
 
 # works COMMAND...: returns whether the command succeeds, and discards its output.

@@ -10,8 +10,8 @@ from pvegen.describe.model.source_file import SourceFile
 from pvegen.document.source import Path
 from pvegen.support.passwords import find_password_references, find_passwords
 
-# The included files count through their settings.
-_EXEMPT_PATHS = (("include",), ("cluster", "harmless_values"))
+# The included files count through their settings. The name of a secret is followed only by its version.
+_EXEMPT_PATHS = (("include",), ("cluster", "harmless_values"), ("secret_versions",))
 # How many words of a command can introduce a password, as in "sshpass -p".
 _INTRODUCING_WORDS = 3
 

@@ -50,6 +50,24 @@ def test_a_sealed_file_beside_the_archive_adds_the_blank_for_its_key(tmp_path: P
     assert (BLANK in text, "mypve.sealed" in text) == (is_sealed, is_sealed)
 
 
+@pytest.mark.parametrize(
+    ("index", "listed"),
+    [
+        ("user/anna@pve=2 subscription/pve1=1 subscription/pve2=1", []),
+        ("user/anna@pve=2 subscription/pve1=1", ["subscription"]),
+        ("user/anna@pve=1 subscription/pve1=1 subscription/pve2=1", ["user/anna@pve"]),
+    ],
+)
+def test_the_page_lists_only_the_secrets_without_a_current_sealed_value(
+    tmp_path: Path, index: str, listed: list[str]
+) -> None:
+    description = describe_cluster(1, 2).replace("[cluster]\n", "[cluster]\nsubscription = true\n")
+    description += '[[user]]\nname = "anna@pve"\n[secret_versions]\n"user/anna@pve" = 2\n'
+    (tmp_path / "mypve.sealed").write_text(f"pvegen-sealed 2 {index}\n")
+    text = read_page_text(render_site_page(description, tmp_path))
+    assert [name for name in ("subscription", "user/anna@pve") if name in text] == listed
+
+
 @pytest.mark.parametrize("is_sealed", [True, False])
 def test_sealed_secrets_are_not_typed_at_each_node(tmp_path: Path, is_sealed: bool) -> None:
     description = describe_cluster(1, 2).replace('target = "pve-9"', 'target = "alt-p11"')

@@ -33,6 +33,9 @@ TABLES = (
     + format_table("[[token]]", user="robot@pve", name="ci", privsep=False)
     + format_table("[[file]]", path="/etc/token", secret=True)
     + declare_account("bob", needs_password=True)
+    + declare_account("carl")
+    + declare_account("dora")
+    + '[secret_versions]\n"account/dora" = 2\nsubscription = 3\n'
 )
 PEM = "-----BEGIN CERTIFICATE-----\nchain\n"
 PRIVATE_KEY = "-----BEGIN PRIVATE KEY-----\nhush-key\n"
@@ -68,9 +71,9 @@ def sealings(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Sealings:
     recorded: Sealings = {}
     seal_secrets = sealed.seal_secrets
 
-    def record(cluster: str, values: Mapping[str, bytes], key: str) -> bytes:
+    def record(cluster: str, values: Mapping[str, bytes], key: str, versions: Mapping[str, int]) -> bytes:
         recorded[cluster] = (dict(values), key)
-        return seal_secrets(cluster, values, key)
+        return seal_secrets(cluster, values, key, versions)
 
     monkeypatch.setattr(sealed, "seal_secrets", record)
     return recorded
@@ -94,10 +97,23 @@ def bundle(*arguments: object, status: int = 0, typed: str | None = None) -> str
     return screen.getvalue()
 
 
-def test_the_needed_secrets_have_no_token_and_no_optional_password(dist: Path) -> None:
-    entries = {secret.entry for secret in sealing.list_needed_secrets(create_bundle_from_folder(dist / "small"))}
+def test_the_needed_secrets_have_no_token_and_no_password_of_an_account_with_only_keys(dist: Path) -> None:
+    *required, optional = sealing.list_needed_secrets(create_bundle_from_folder(dist / "small"))
     of_each_node = {f"{name}/pve{number}" for name in ("certificate", "subscription") for number in (1, 2)}
-    assert entries == {"user/anna@pve", "account/bob", "file/etc/token", *of_each_node}
+    entries = {secret.entry for secret in required if not secret.is_optional}
+    assert entries == {"user/anna@pve", "account/bob", "account/dora", "file/etc/token", *of_each_node}
+    assert optional == sealing.NeededSecret("user/robot@pve", is_optional=True)
+
+
+def test_each_value_is_sealed_with_its_version_and_an_optional_one_is_never_missed(dist: Path) -> None:
+    screen = bundle(dist / "small", "--seal-from", "secrets")
+    assert "robot" not in screen and has_command_message(screen, "seal", "replaces_nothing")
+
+    write_files(Path("secrets"), {"user/robot@pve": "hush-robot"})
+    screen = bundle(dist / "small", "--seal-from", "secrets")
+    assert has_command_message(screen, "seal", "optional", cluster="small", names="user/robot@pve")
+    versions = dict.fromkeys([*FILES, "user/robot@pve"], 1) | {"subscription/pve2": 3}
+    assert sealed.read_index(Path("out/small.sealed").read_bytes()) == versions
 
 
 @pytest.mark.parametrize(("suffix", "is_replaced"), [(".tar", False), (".html", True)])

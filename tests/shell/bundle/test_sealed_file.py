@@ -1,8 +1,11 @@
-"""all_nodes.sh opens what Python has sealed, with the real openssl, and sets only the secrets that are absent."""
+"""all_nodes.sh opens what Python has sealed, with the real openssl, and sets only absent and due secrets."""
 
 from __future__ import annotations
 
 import hashlib
+import os
+import subprocess
+import sys
 from collections.abc import Callable
 from functools import cache
 from pathlib import Path
@@ -11,6 +14,7 @@ import pytest
 from helpers.all_nodes_console import BUNDLE, STICK, Console
 from helpers.all_nodes_support import run_all_nodes
 from helpers.shell_runner import ShellResult
+from history import get_release_sources
 
 from pvegen.bundle.sealed import KEY_ALPHABET, append_check_digit, format_key, seal_secrets
 
@@ -27,6 +31,7 @@ VALUES = {
     "certificate/pve1": b"secret-pem-1\n",
     "certificate/pve2": b"secret-pem-2\n",
     "subscription/pve2": b"secret-key-2\n",
+    "realm/sso": b"secret-client-key\n",
 }
 # Each prompt takes the next line of /srv/typed.
 STATE = f"""
@@ -39,7 +44,8 @@ finish() {{ exit 9; }}
 """
 RECORD_SECRET = """
 case $2 in certificate) private_key=" $(cat <&4)" ;; *) private_key='' ;; esac
-echo "$NODE $2 $(cat)$private_key" >>/srv/events; exit
+echo "$NODE $2 $(cat)$private_key" >>/srv/events
+echo "$PVEGEN_SEALED_VERSION" >/srv/version; exit
 """
 
 
@@ -55,7 +61,8 @@ def console(tmp_path: Path) -> Console:
     console.record("openssl", "perl", "md5sum", "awk", "base64", "sed", "grep")
     console.mock("getent", "echo 'bob:*:1::::::'")
     console.mock("dpkg-query")
-    console.get_path("/etc/pve/local").mkdir()
+    console.get_path("/etc/pve/nodes/pve1").mkdir(parents=True, exist_ok=True)
+    console.get_path("/etc/pve/local").symlink_to("nodes/pve1")
     for node in ("pve1", "pve2"):
         console.write(f"/srv/{node}.secret", RECORD_SECRET)
     return console
@@ -95,7 +102,7 @@ def test_one_key_gives_each_node_its_values_and_no_argument_or_file_has_them(con
     assert [marker for marker in markers if any(marker in text for text in texts)] == []
 
 
-@pytest.mark.parametrize("names", ["", "token/anna@pve!ci"])
+@pytest.mark.parametrize("names", ["", "token/anna@pve!ci", "storage/nas"])
 def test_the_key_is_requested_only_if_it_can_help(console: Console, names: str) -> None:
     offer(console, names, KEY)
     assert console.list_events("key prompt") == []
@@ -113,7 +120,7 @@ def test_enter_leads_to_the_prompts_and_the_key_is_not_requested_again(console: 
 
 
 UNUSABLE_FILES: dict[str, tuple[Callable[[], bytes], str]] = {
-    "changed": (lambda: seal()[:100] + bytes([seal()[100] ^ 1]) + seal()[101:], "is damaged"),
+    "changed": (lambda: seal()[:-100] + bytes([seal()[-100] ^ 1]) + seal()[-99:], "is damaged"),
     "truncated": (lambda: seal()[:-1], "is damaged"),
     "empty": (bytes, "is damaged"),
     "not encrypted": (lambda: b"pvegen-secrets 1 office\nuser/anna@pve YQo=\n", "is damaged"),
@@ -146,7 +153,7 @@ def test_a_refused_value_leads_to_the_prompt(console: Console) -> None:
     [
         ("file/etc/token", "echo edited >/etc/token"),
         ("certificate", "touch /etc/pve/local/pveproxy-ssl.pem"),
-        ("certificate", "rmdir /etc/pve/local"),
+        ("certificate", "rm /etc/pve/local"),
         ("subscription", "touch /etc/subscription"),
     ],
 )
@@ -171,6 +178,91 @@ def test_a_packages_unmodified_configuration_file_is_no_secret(console: Console,
     assert console.run_functions(f"{STATE}\nis_secret_absent file{path} pve1").status == status
 
 
+def describe_versions(versions: str) -> str:
+    return f"described_secret_versions='{versions}'"
+
+
+@pytest.mark.parametrize(
+    ("recorded", "described", "sealed", "is_replaced"),
+    [(1, 2, 2, True), (9, 10, 10, True), (1, 2, 3, True), (1, 1, 2, False), (2, 2, 2, False), (3, 2, 2, False),
+     (1, 2, 1, False), (1, 3, 2, False)],
+)  # fmt: skip
+def test_a_present_value_is_replaced_only_if_it_is_due_and_the_sealed_one_is_current(
+    console: Console, recorded: int, described: int, sealed: int, is_replaced: bool
+) -> None:
+    console.mock("getent", "echo 'bob:!$y$hash:1::::::'")
+    console.write("/var/lib/pvegen/office/secret-versions", f"account/bobby=99\naccount/bob={recorded}\n")
+    console.get_path(SEALED).write_bytes(seal_secrets("office", VALUES, KEY, {"account/bob": sealed}))
+    offer(console, "account/bob", KEY, setup=describe_versions(f"account/bob={described}"))
+    if is_replaced:
+        assert console.list_events() == ["key prompt", *(f"pve{n} account/bob secret-of-bob" for n in (1, 2))]
+        assert console.get_path("/srv/version").read_text() == f"{sealed}\n"
+    else:
+        assert console.list_events() == ["prompt account/bob pve1, pve2"]
+
+
+def test_an_outdated_value_fills_no_gap_even_if_the_index_claims_a_higher_version(console: Console) -> None:
+    console.get_path(SEALED).write_bytes(seal().replace(b"user/anna@pve=1", b"user/anna@pve=2"))
+    result = offer(console, "user/anna@pve", KEY, setup=describe_versions("user/anna@pve=2"))
+    assert console.list_events() == ["key prompt", "prompt user/anna@pve pve1"]
+    assert "no value of version 2" in result.output
+
+
+def test_an_unreadable_record_ends_the_run_before_any_secret_is_set(console: Console) -> None:
+    console.get_path("/var/lib/pvegen/office/secret-versions").mkdir(parents=True)
+    console.get_path(SEALED).write_bytes(seal_secrets("office", VALUES, KEY, {"account/bob": 2}))
+    assert offer(console, "account/bob", KEY, setup=describe_versions("account/bob=2")).status == 9
+    assert console.list_events() == []
+
+
+@pytest.mark.parametrize(
+    ("name", "typed", "events"),
+    [
+        ("realm/sso", KEY, ["key prompt", "pve1 realm/sso secret-client-key"]),
+        ("realm/sso", "", ["key prompt"]),
+        ("realm/other", KEY, []),
+    ],
+)
+def test_an_optional_secret_comes_only_from_the_sealed_file(
+    console: Console, name: str, typed: str, events: list[str]
+) -> None:
+    console.write("/run/pvegen/all-nodes/pve1.output", f"    # optional: {name}\n")
+    offer(console, "", typed)
+    assert console.list_events() == events
+
+
+def test_unused_secrets_are_reported_until_the_site_has_used_the_file(console: Console) -> None:
+    def report(names: str) -> str:
+        console.write("/run/pvegen/all-nodes/pve1.receipt", f"secret {names}\n" if names else "")
+        console.write("/srv/typed", f"{KEY}\n")
+        return console.run_functions(f"{STATE}\noffer_secrets pve1 >/dev/null; report_unused_sealed_secrets").output
+
+    assert f"{SEALED} was not used" in report("")
+    partial_use = report("user/anna@pve")
+    assert "account/bob" in partial_use and "user/anna@pve" not in partial_use
+    assert report("") == ""
+    console.get_path(SEALED).write_bytes(seal_secrets("office", VALUES, OTHER_KEY))
+    assert f"{SEALED} was not used" in report("")
+
+
+@pytest.mark.not_quick
+def test_a_file_of_0_16_0_opens_and_its_values_have_version_1(console: Console) -> None:
+    program = "import sys; from pvegen.bundle.sealed import seal_secrets; "
+    program += f"sys.stdout.buffer.write(seal_secrets('office', {VALUES!r}, {KEY!r}))"
+    sources = get_release_sources("6663483ab")
+    environment = {**os.environ, "PYTHONPATH": str(sources)}
+    old_file = subprocess.check_output([sys.executable, "-c", program], cwd=sources, env=environment)
+    assert old_file.startswith(b"pvegen-copy 1 ")
+    console.get_path(SEALED).write_bytes(old_file)
+
+    console.write("/run/pvegen/all-nodes/pve1.output", "    # optional: realm/sso\n")
+    offer(console, "", KEY)
+    assert console.list_events() == []
+    offer(console, "user/anna@pve account/bob", KEY, setup=describe_versions("account/bob=2"))
+    assert console.list_events() == ["key prompt", "pve1 user/anna@pve secret-of-anna", "prompt account/bob pve1, pve2"]
+    assert console.get_path("/srv/version").read_text() == "1\n"
+
+
 def test_a_lost_login_ends_the_run_before_any_secret_is_set(console: Console) -> None:
     console.fail("ssh", status=255)
     assert offer(console, "account/bob", KEY).status == 9
@@ -188,7 +280,7 @@ def test_the_file_is_found_beside_the_archive_in_an_image_and_on_the_stick(conso
 def test_openssl_opens_every_length_of_padding(tmp_path: Path) -> None:
     # The texts have 31, 32 and 33 bytes.
     for cluster in ("a" * 13, "a" * 14, "a" * 15):
-        (tmp_path / "sealed").write_bytes(seal_secrets(cluster, {}, KEY))
+        (tmp_path / "sealed").write_bytes(seal_secrets(cluster, {}, KEY).partition(b"\n")[2])
         assert run_all_nodes(tmp_path, f"echo {KEY} | decrypt_copy sealed").stdout == f"pvegen-secrets 1 {cluster}\n"
 
 

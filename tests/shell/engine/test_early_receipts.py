@@ -32,7 +32,9 @@ def run_call(shell: ShellRunner, setup: str) -> int:
     """Runs the real run_call, which ShellRunner replaces, and returns its status. Any user may own the receipts."""
     runtime = workstation.get_renderer().get_runtime("ifupdown2")
     definition = dict(split_functions(runtime.text))["run_call"]
-    return shell.run(f"{definition}\nphase='' step='' subtest=''; others_write() {{ :; }}\n{setup}\nrun_call").status
+    return shell.run(
+        f"{definition}\nphase='' step='' subtest=''; others_write() {{ :; }}\n{setup}\nrun_call true"
+    ).status
 
 
 @pytest.mark.parametrize(("fault", "reason"), [(HANGING_PMXCFS, "pmxcfs"), (FULL_RUN, "/run")], ids=["pmxcfs", "run"])

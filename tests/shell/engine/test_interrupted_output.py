@@ -22,7 +22,7 @@ for name in need_this_host need_pve_answers receipt_begin take_lock end_earlier_
 done
 send_signal() { kill -TERM $$; echo 'not reached'; }
 each_step() { send_signal >/dev/null 2>&1 8>&-; }
-run_call
+run_call true
 """
 
 
