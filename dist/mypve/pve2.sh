@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b6363aadb6abb95b2be7bd52af470fe669d0af96b94ffa8efb422f5fa5709878'
+digest='653c0055fb55e566d9a8d887091ae6ccbfce5d19c0b5d6aeb0e999ad03f76e2c'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6588,7 +6588,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 41ea56bea94a83dc5d402156c6f23cc3bfbcea1d6769807234214e6204894bb3
+# RUNTIME 0.17.0 etcnet 5d46c6727cfebdb2f08090c6371e64110b6cc50f555c9edcf96355d92f514300
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14227,7 +14227,7 @@ format_plans_with() {
         text_routine='Changes' \
             text_note='Notes' \
             text_manual='Manual tasks' \
-            text_secret='Missing secrets' \
+            text_secret='Secrets that need a value' \
             text_interruption='Interruptions' \
             text_reboot='Needs reboot' \
             text_access='Access changes' \

@@ -4362,7 +4362,7 @@ format_plans_with() {
         text_routine='Changes' \
             text_note='Notes' \
             text_manual='Manual tasks' \
-            text_secret='Missing secrets' \
+            text_secret='Secrets that need a value' \
             text_interruption='Interruptions' \
             text_reboot='Needs reboot' \
             text_access='Access changes' \

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f76b2d1ff36913073e5a307dbbf00479c0cab0b2208b95f9d28e8b54e76b524f'
+digest='7190fc6fdef9f63c77687009824c58a0a576ed003baaca784df45d5a949177dc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='214ac260a5d59468ac8d07ad02f5217d9401db72976b285553a8e9ad9627405f'
+digest='2c40785b15df00d9aa79933b647bc19404949073664506f20d844a7814192f83'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='db129dd496e26eb1ffac78c8379a1460c5245a6adb0c9bf1a8e5b5f98bab495d'
+digest='c87ea58c2299cf3c5dd0f939e4ef33bdc36ade3217feb8bc952bc11f021d364a'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

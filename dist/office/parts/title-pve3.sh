@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a1425952132d156296d59a5e7091116785054688c00fa4c35d3cff24b17e480a'
+digest='c1690e49fa403acf9649187254ff08c98879bd8d1efb74d6aa27ff5568ba9225'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -15,6 +15,7 @@ OLDER_SCRIPT = "need.newest"
 RETURNED_ACCESS = "returns.refused"
 UNCONFIRMED_RETURN = "returns.unconfirmed"
 MISSING_SECRET = "secret.missing"
+DUE_SECRET = "secret.due"
 OTHER_BUILD = ("build.other", "build.unrecorded")
 MORE_MEMBERS = "cluster.more_members"
 OLD_HOSTS_ADDRESS = "cluster.old_address"
@@ -80,8 +81,9 @@ def needs_only_repairs(receipt: Receipt) -> bool:
 
 
 def needs_only_secrets(receipt: Receipt) -> bool:
-    """Return whether all failures are missing secrets, and there is at least one."""
-    return not receipt.bail and set(map(receipt.message_ids.get, receipt.failures)) == {MISSING_SECRET}
+    """Return whether all failures are missing or due secrets, and there is at least one."""
+    failures = set(map(receipt.message_ids.get, receipt.failures))
+    return not receipt.bail and bool(failures) and failures <= {MISSING_SECRET, DUE_SECRET}
 
 
 def has_only_blocked_removals(receipt: Receipt) -> bool:

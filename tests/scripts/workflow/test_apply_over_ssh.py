@@ -49,3 +49,28 @@ def test_a_failed_backup_job_fails_verify_but_not_apply(tmp_path: Path) -> None:
         assert "pvegen apply" not in verified.stdout
         box.run("vzdump 100 --storage local").check()
         nodes.verify("pve1").expect(0)
+
+
+def test_a_raised_version_is_planned_and_its_new_value_is_requested_once(tmp_path: Path) -> None:
+    account = '[[account]]\nname = "bob"\nneeds_password = true\n'
+    with Nodes(describe_plain_nodes("pve-9", 2, tables=USER + account)) as nodes:
+        nodes.form()
+        workstation = SSHWorkstation(nodes, tmp_path)
+
+        def apply(password: str) -> None:
+            with Terminal(workstation.words("apply", "--no-lint", "--yes"), tmp_path, workstation.env, 300) as terminal:
+                for name in ("account/bob", "user/anna@pve"):
+                    terminal.answer(f"{name}: ", f"{password}\n")
+                    terminal.answer("again: ", f"{password}\n")
+                assert terminal.finish() == 0
+
+        apply("Sekret123")
+        shadow = nodes["pve2"].read("/etc/shadow")
+        with (tmp_path / "cluster.toml").open("a") as description:
+            description.write('[secret_versions]\n"user/anna@pve" = 2\n"account/bob" = 2\n')
+        planned = workstation.pvegen("plan", "--no-lint").stdout
+        assert "user/anna@pve" in planned and "account/bob" in planned
+        unattended = workstation.pvegen("apply", "--no-lint", "--yes")
+        assert unattended.returncode == 4 and nodes["pve2"].read("/etc/shadow") == shadow
+        apply("Another123")
+        assert nodes["pve2"].read("/etc/shadow") != shadow

@@ -53,7 +53,7 @@ def test_equal_changes_are_shown_once_and_critical_ones_last(awk: str, tmp_path:
     assert show_plans(tmp_path, first, second, awk=awk).strip().split("\n\n") == [
         "Changes:\n  pve1, pve2: names\n    /etc/hosts: change\n"
         "       127.0.0.1  localhost\n      +10.0.0.1 pve1.example.org pve1",
-        "Missing secrets:\n  pve1, pve2: user/a",
+        "Secrets that need a value:\n  pve1, pve2: user/a",
         "Access changes:\n  pve1: access\n    pveum aclmod / --users anna1@pve --roles Administrator",
         "Irreversible:\n  pve2: join\n    pvecm add 10.0.0.1",
         "Removals:\n  pve1: exclusive\n    user/bob@pve: remove\n"

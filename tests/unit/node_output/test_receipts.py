@@ -645,6 +645,7 @@ def test_accepted_drift_is_not_a_failure() -> None:
         ("point not ok - any text", ("pve3",), [("next_unsound", "next_members"), ("next_run", "next_offline")]),
         (f"id {tasks.PENDING_REBOOT}\npoint not ok - any text", (), [("next_unsound", "next_reboot")]),
         (f"id {tasks.MISSING_SECRET}\npoint not ok - any text", (), [("next_unsound", "next_secret")]),
+        (f"id {tasks.DUE_SECRET}\npoint not ok - any text", (), [("next_unsound", "next_secret")]),
         (f"id {tasks.MISSING_SECRET}\npoint not ok - a\npoint not ok - b", (), [("next_unsound", "next_unsound")]),
         (f"id {tasks.OTHER_RELEASE}\npoint not ok - any text", (), [("next_unsound", "next_upgrade")]),
         (f"id {tasks.PENDING_REBOOT}\npoint ok - a\npoint not ok - b", (), [("next_unsound", "next_unsound")]),
