@@ -29,7 +29,9 @@ _ACTIONS = {
 }
 _OPTIONS = {
     "fingerprint": _Feature("option_fingerprint", ("by_api",)),
-    "password_fd": _Feature("option_password_fd", ("by_api", "has_accounts", "has_object_secrets", "has_subscription")),
+    "password_fd": _Feature(
+        "option_password_fd", ("by_api", "has_accounts", "has_object_secrets", "has_secret_values", "has_subscription")
+    ),
     "token_file": _Feature("option_token_file", ("has_object_secrets",)),
     "cert_file": _Feature("option_cert_file", ("has_custom_certificate",)),
     "key_file": _Feature("option_key_file", ("has_custom_certificate",)),

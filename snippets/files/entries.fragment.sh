@@ -8,6 +8,9 @@
       run              a command that follows a change
       root_only        the program that ignores it if other users can change it, unless the description rules that out
       output           "shown" or "hidden", for the output of these commands
+      values           the names of the secret values in its template; "filled" has the arguments that follow its function
+    "secret_values" are those of the whole node. The first step that uses one requests it, and tests all of its
+    "validated" files during the command "secret", before either step writes one.
     remember_apt_file gives APT's simulation the future content of a file. With "true", that content is empty. #!}
 step_{{ function | sh }}() {
 {% for file in files if file.kind == "secret" %}
@@ -18,6 +21,23 @@ step_{{ function | sh }}() {
 {% if file.run %}
         want_file_command {{ [file.path, file.output] + file.run }}
 {% endif %}
+        reload_after_files
+        return 0
+    fi
+{% endfor %}
+{% for value in secret_values %}
+    if [ "$secret" = {{ ("value/" ~ value.name) | string }} ]; then
+{% if value.step == function %}
+        set_secret_value {{ value.name }} {{ (("validate_value_" ~ value.name) if value.validated else "true") | sh }}
+{% endif %}
+{% for file in files if value.name in file["values"] %}
+        on_change {{ file.on_change }}{% if not file.on_change %} # no service is reloaded{% endif +%}
+        {%+ if file.run %}with_command {% endif %}want_filled_file {{ file.path }} {{ file.function | sh }} {{ file.filled }}
+{% endfor %}
+{% for file in files if value.name in file["values"] and file.run %}
+        on_change {{ file.on_change }}{% if not file.on_change %} # no service is reloaded{% endif +%}
+        want_file_command {{ [file.path, file.output] + file.run }}
+{% endfor %}
         reload_after_files
         return 0
     fi
@@ -49,6 +69,9 @@ step_{{ function | sh }}() {
 {% if proxy is defined %}
     described_proxy={{ proxy | string }}
 {% endif %}
+{% for value in secret_values if value.step == function %}
+    want_secret_value {{ value.name }}
+{% endfor %}
 {% for file in files %}
 {% if file.on_change != ("" if loop.first else loop.previtem.on_change) %}
     on_change {{ file.on_change }}{% if not file.on_change %} # no service is reloaded{% endif +%}
@@ -72,6 +95,11 @@ step_{{ function | sh }}() {
     want_no_host_file {{ file.path }}
 {% if function == "apt_files" %}
     remember_apt_file {{ file.path }} true
+{% endif %}
+{% elif file["values"] -%}
+    want_filled_file {{ file.path }} {{ file.function | sh }} {{ file.filled }}
+{% if file.path.startswith(("/etc/apt/auth.conf", "/etc/apt/apt.conf")) %}
+    remember_filled_apt_file {{ file.path }} {{ file.function | sh }} {{ file.filled }}
 {% endif %}
 {% elif file.has_lines -%}
     want_host_lines {{ file.path }} {{ file.function | sh }}
@@ -111,7 +139,17 @@ step_{{ function | sh }}() {
 {% endif %}
 {% endfor %}
     reload_after_files
+    undo_other_values
 }
+{% for value in secret_values if value.step == function and value.validated %}
+
+validate_value_{{ value.name | sh }}() {
+{% for file in value.validated %}
+    with_validator validate_{{ file.step | sh }}_{{ file.identifier | sh }} {{ file.validated_copy }} \
+        validate_new_value {{ file.path }} {{ file.function | sh }} {{ file.filled }}
+{% endfor %}
+}
+{% endfor %}
 {% for file in files if file.function %}
 
 {{ file.function | sh }}() {

@@ -72,7 +72,7 @@ with_secret_files() {
 # has_given_secret PATH: returns whether the file has a content that has come from "secret".
 has_given_secret() {
     [ -f "$1" ] && [ ! -L "$1" ] && is_recorded_secret "$1" &&
-        grep -q -e " $(sum_of "$1")$(print_path_pattern "$1")" "$state_dir/paths"
+        printf '%s\n' " $(sum_of "$1")$(print_path_pattern "$1")" | grep -q -f - "$state_dir/paths"
 }
 
 # need_secret_content PATH: reads --data-file into $given_secret, in base64. A terminal is refused, because it would

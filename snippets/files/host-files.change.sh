@@ -2,10 +2,27 @@
 # The store ($state_dir) has a file's original in first/PATH, and our last content in written/PATH. Its list "paths" has
 # the records "STEP SERVICE SHA-256 PATH". SERVICE is $on_change, which is reloaded after a change, or "-".
 
-# write_host_file PATH FUNCTION SHA-256 MODE OWNER [secret]: replaces or creates the file. The new one is prepared in
-# the store, because the directory may belong to a user who could put a link in its place.
+# write_host_file PATH FUNCTION SHA-256 MODE OWNER [secret]: replaces or creates the file.
 write_host_file() {
-    host_path=$1 host_printer=$2 host_checksum=$3 host_mode=$4 host_owner=$5 is_host_secret=${6:-}
+    prepare_host_file "$@" || return 0
+    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
+    keep_original "$1"
+    mark_command_due "$1"
+    if [ -n "${6:-}" ]; then
+        record_checksum "$1" "$3"
+        rm -f "$state_dir/written$1"
+    else
+        record_host_file "$1" "$2" "$3"
+    fi
+    new_file=$(beside "$1")
+    { copy_whole "$prepared_file" "$new_file" && replace "$new_file" "$1"; } || cannot_write "$1"
+    rm -f "$prepared_file"
+}
+
+# prepare_host_file PATH FUNCTION SHA-256 MODE OWNER: writes $prepared_file, and returns whether the validator accepts it.
+# It is in the store, because the directory may belong to a user who could put a link in its place.
+prepare_host_file() {
+    host_path=$1 host_printer=$2 host_checksum=$3 host_mode=$4 host_owner=$5
     prepared_file=$state_dir/file.new
     rm -f "$prepared_file"
     # The copy passes on the mode and the owner. Our link or removal may have displaced the file that has them.
@@ -18,19 +35,7 @@ write_host_file() {
     { [ ! -L "$prepared_file" ] && "$host_printer" "$host_path" >"$prepared_file"; } || cannot_write "$host_path"
     has_checksum "$prepared_file" "$host_checksum" || cannot_write "$host_path"
     set_attributes "$prepared_file" "$host_mode" "$host_owner" || cannot_write "$host_path"
-    validate_prepared_file "$host_path" "$prepared_file" || return 0
-
-    if [ ! -d "${host_path%/*}/" ]; then make_directory "${host_path%/*}"; fi
-    keep_original "$host_path"
-    mark_command_due "$host_path"
-    if [ -n "$is_host_secret" ]; then
-        record_checksum "$host_path" "$host_checksum"
-    else
-        record_host_file "$host_path" "$host_printer" "$host_checksum"
-    fi
-    new_file=$(beside "$host_path")
-    { copy_whole "$prepared_file" "$new_file" && replace "$new_file" "$host_path"; } || cannot_write "$host_path"
-    rm -f "$prepared_file" ${is_host_secret:+"$state_dir/written$host_path"}
+    validate_prepared_file "$host_path" "$prepared_file"
 }
 
 # record_host_file PATH FUNCTION SHA-256: records in the store that this content is ours.

@@ -6,8 +6,10 @@
     $approved_plan is the text of the plan that --plan names, and $change_difference the diff that is being
     reported. #!}
 
-# may_show_content PATH: returns whether PATH is a world-readable text file that has not come from "secret".
+# may_show_content PATH: returns whether PATH is a world-readable text file that has not come from "secret", and is
+# not about to get a secret value.
 may_show_content() {
+    if [ "$1" = "${confidential_path:-}" ]; then return 1; fi
     [ -f "$1" ] && [ ! -L "$1" ] && ! is_private_file "$1" && ! is_recorded_secret "$1" && is_text <"$1"
 }
 
@@ -20,6 +22,10 @@ is_recorded_secret() {
 print_content_diff() {
     diffed_path=$1 diffed_printer=$2 diffed_checksum=$3 is_diff_for_plan=${4:-}
     if has_checksum "$diffed_path" "$diffed_checksum"; then return 0; fi
+    if [ -f "$state_dir/templates$diffed_path" ]; then
+        print_template_diff "$diffed_path" "$diffed_printer" "$is_diff_for_plan"
+        return 0
+    fi
     diff_from=/dev/null own_signs='+ '
     if [ -f "$diffed_path" ] && cmp -s "$diffed_path" "$state_dir/written$diffed_path" && is_text <"$diffed_path"; then
         diff_from=$state_dir/written$diffed_path own_signs='-+ ' # this is from an earlier description
@@ -37,6 +43,32 @@ print_content_diff() {
     else
         "$diffed_printer" | diff_to_input 3 "$diff_from" | hide_secrets diff "$diffed_path" "$own_signs" | shorten_diff
     fi
+}
+
+# print_template_diff PATH FUNCTION plan|'': prints the diff from the last template with secret values to the described
+# text. It shows nothing of the file, and nothing of a template in which a new placeholder may have replaced a secret.
+print_template_diff() {
+    last_template=$(existing "$state_dir/templates$1")
+    if has_new_placeholder "$last_template" "$2"; then last_template=/dev/null; fi
+    if is_there "$1" && { [ "$last_template" = /dev/null ] || ! is_ours "$1"; }; then
+        printf '\\ %s (hidden)\n' {{ m("files.present_content") }}
+    fi
+    if ! "$2" | is_text || ! is_text <"$last_template"; then
+        "$2" | cmp -s - "$last_template" || printf '\\ %s\n' {{ m("files.binary_template") }}
+    elif [ -n "$3" ]; then
+        "$2" | diff_to_input 3 "$last_template" | hide_in_plan_diff "$1" '-+ '
+    else
+        "$2" | diff_to_input 3 "$last_template" | hide_secrets diff "$1" '-+ ' | shorten_diff
+    fi
+}
+
+# has_new_placeholder TEMPLATE FUNCTION: returns whether the described text has a placeholder more often than TEMPLATE.
+has_new_placeholder() {
+    { list_template_values <"$1" && echo - && "$2" | list_template_values; } | awk '
+        $0 == "-" { is_new = 1; next }
+        !is_new { count[$0]++; next }
+        --count[$0] < 0 { is_found = 1 }
+        END { exit !is_found }'
 }
 
 # print_creation_diff: prints the diff for a new file with $short_content, and starts no program. It prints nothing and

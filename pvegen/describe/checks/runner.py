@@ -15,6 +15,7 @@ from pvegen.describe.checks import (
     old_format,
     options,
     passwords,
+    secret_placeholders,
     target_support,
     trust,
     unset,
@@ -43,6 +44,7 @@ _CHECKS = (
     target_support.check_os_supports_settings,
     entries.check_entries,
     passwords.check_passwords,
+    secret_placeholders.check_secret_placeholders,
     unset.check_unset_keys,
 )
 

@@ -11,6 +11,7 @@ from pvegen.pve import host_paths
 from pvegen.pve.units import NEEDED_UNITS, SHUTDOWN_UNITS, matches_unit
 from pvegen.tables.files.model import File
 from pvegen.tables.files.readers import find_readers
+from pvegen.tables.files.template import has_secret
 from pvegen.tables.files.time_sources import CHRONY_FILE
 
 _FOLLOW_UPS = ("run", "reload", "restart")
@@ -49,7 +50,7 @@ def check_files(context: CheckContext) -> None:
                 _check_download(context, here, file)
                 _check_private_text(context, here, file)
         _check_reload_and_restart(context, here, file)
-        if file.secret and file.mode and file.mode[-1] != "0":
+        if has_secret(file) and file.mode and file.mode[-1] != "0":
             context.report("secret_accessible_to_all", (*here, "mode"), value=file.mode)
 
     places: dict[File, Path] = {file: ("file", number, "path") for number, file in enumerate(files)}
@@ -176,7 +177,7 @@ def _check_download(context: CheckContext, here: Path, file: File) -> None:
 
 def _check_private_text(context: CheckContext, here: Path, file: File) -> None:
     """Check that a text which other users of the node may not read is published only if the entry says so."""
-    has_text = bool(file.data) and not file.lines
+    has_text = bool(file.data) and not file.lines and not has_secret(file)
     is_private = file.mode is not None and not int(file.mode, 8) & stat.S_IROTH
     if not has_text or not is_private or context.is_written((*here, "secret")):
         return

@@ -12,7 +12,14 @@ from pvegen.messages.diagnostic import VerbatimText
 from pvegen.pve import host_paths
 from pvegen.tables.files.line_keys import correct_entry, matches_key
 from pvegen.tables.files.model import File
-from pvegen.tables.files.template import PLACEHOLDER, collect_values, fill_lines, fill_template, get_placeholder_name
+from pvegen.tables.files.template import (
+    PLACEHOLDER,
+    collect_values,
+    fill_lines,
+    fill_template,
+    get_placeholder_name,
+    is_secret_name,
+)
 
 _PROGRAM = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]*|/[A-Za-z0-9_@+,:./-]+")
 # A line of vzdump.conf that limits the number of backups (read_vzdump_defaults in PVE::VZDump). 0 is no limit.
@@ -68,6 +75,8 @@ def _check_template(context: CheckContext, here: Path, file: File, node: NodeVie
     place, filled_size = locate_text(here, file), len(file.data)
     for placeholder in PLACEHOLDER.finditer(file.data):
         name = get_placeholder_name(placeholder)
+        if is_secret_name(name):
+            continue
         if name in values:
             filled_size += len(values[name].encode()) - len(placeholder[0])
             continue
@@ -77,6 +86,8 @@ def _check_template(context: CheckContext, here: Path, file: File, node: NodeVie
             context.report(
                 "invalid_template_placeholder", place, underline="key", value=placeholder[0].decode(), number=line
             )
+        elif name.startswith("secret."):
+            context.report("invalid_template_value_name", place, underline="key", value=name.removeprefix("secret."))
         elif context.is_valid(("values", name), (*node.path, "values", name)):
             context.report(
                 "unknown_template_name",

@@ -11,6 +11,7 @@ from pvegen.tables.files import (
     reader_checks,
     risks,
     user_directories,
+    value_checks,
 )
 
 DECLARATION = Declaration(
@@ -20,6 +21,7 @@ DECLARATION = Declaration(
         placeholder_checks.check_placeholders,
         reader_checks.check_files_are_read,
         user_directories.check_user_directories,
+        value_checks.check_secret_values,
     ),
     planners=(
         Planner("apt", plan.plan_apt_files),

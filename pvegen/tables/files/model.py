@@ -183,7 +183,8 @@ class File(Table):
     template: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the build fills in names in double braces, in `source`, `content` or the values of `lines`: "
-        "`node.name`, `node.fqdn`, `node.address`, `cluster.name`, `cluster.domain`, and those of `[values]`.",
+        "`node.name`, `node.fqdn`, `node.address`, `cluster.name`, `cluster.domain`, and those of `[values]`. "
+        "The node fills in [`secret.NAME`](#secret-values), in `source` or `content`.",
         applied_to="the file",
         example="true",
         default=None,
@@ -195,8 +196,8 @@ class File(Table):
         applied_to="`chmod`",
         example='"0644"',
         default=None,
-        derived='a new file gets `"0644"` and a new directory `"0755"`. A secret always gets `"0600"`, and a file for '
-        'sudo `"0440"` (on ALT `"0400"`)',
+        derived='a new file gets `"0644"` and a new directory `"0755"`. A file with a secret gets `"0600"`, '
+        'also if it exists, and a file for sudo `"0440"` (on ALT `"0400"`)',
         unmanaged=True,
     )
     owner: str | None = declare_toml_key(

@@ -14,7 +14,7 @@ from pvegen.script import Step
 from pvegen.tables.files.content import encode_content
 from pvegen.tables.files.model import File
 from pvegen.tables.files.readers import find_readers, is_meant_to_be_read, needs_final_newline
-from pvegen.tables.files.template import collect_values, fill_lines, fill_template
+from pvegen.tables.files.template import collect_values, fill_lines, fill_template, has_secret, list_value_names
 from pvegen.tables.units.plan import list_node_services
 from pvegen.targets import Target
 
@@ -32,7 +32,7 @@ def plan_apt_files(view: View, target: Target, node: NodeView) -> list[Step]:
         Step(
             name="apt-files",
             snippet="apt_files",
-            values=_plan_values("apt_files", files, target, collect_values(view, node)),
+            values=_plan_values("apt_files", files, view, target, node),
         )
     ]
 
@@ -43,7 +43,7 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
     if not files:
         return []
 
-    values = _plan_values("files", files, target, collect_values(view, node))
+    values = _plan_values("files", files, view, target, node)
     # With this flag, the script checks that the firewall leaves the SSH port open.
     values["has_firewall"] = bool(view.description.firewall.management)
     if any(file.path == "/etc/issue" for file in files):
@@ -63,8 +63,10 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
 
 
 def list_file_secrets(view: View, node: NodeView) -> list[str]:
-    """Return the names under which the script's `secret` command accepts the content of a file."""
-    return [f"file{file.path}" for file in _list_files(view, node) if file.secret]
+    """Return the names under which the script's `secret` command accepts the content of a file, or a value in one."""
+    files = _list_files(view, node)
+    names = [f"file{file.path}" for file in files if file.secret]
+    return names + sorted({f"value/{name}" for file in files for name in list_value_names(file)})
 
 
 def _list_files(view: View, node: NodeView) -> list[File]:
@@ -72,8 +74,8 @@ def _list_files(view: View, node: NodeView) -> list[File]:
     files = select_node_entries(view.description.file, node.name, "path")
     by_path = sorted(files, key=lambda file: file.path)
     unvalidated = [file for file in by_path if not file.validate]
-    validated_secrets = [file for file in by_path if file.validate and file.secret]
-    other_validated = [file for file in by_path if file.validate and not file.secret]
+    validated_secrets = [file for file in by_path if file.validate and has_secret(file)]
+    other_validated = [file for file in by_path if file.validate and not has_secret(file)]
     return unvalidated + validated_secrets + other_validated
 
 
@@ -82,19 +84,36 @@ def _precedes_packages(file: File) -> bool:
     return is_apt_path(file.path) and not file.lines
 
 
-def _plan_values(snippet: str, files: list[File], target: Target, placeholders: dict[str, str]) -> dict[str, Any]:
-    """Return the values of either step. The script undoes each record of that step that `kept` does not list."""
+def _plan_files(files: list[File], target: Target, placeholders: dict[str, str]) -> list[dict[str, Any]]:
+    """Return the template values of these entries."""
     planned = []
     identifiers: set[str] = set()
     for file in files:
         identifier = _name_functions(file, identifiers)
         identifiers.add(identifier)
         planned.append(_plan_file(file, target, identifier) | _plan_content(file, placeholders, identifier))
+    return planned
 
+
+def _plan_secret_values(planned: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Return each secret value of a node, with the first step that uses it, and its files that have a validator."""
+    values = []
+    for name in sorted({name for file in planned for name in file["values"]}):
+        files = [file for file in planned if name in file["values"]]
+        first_step = "apt_files" if any(file["step"] == "apt_files" for file in files) else "files"
+        values.append({"name": name, "step": first_step, "validated": [file for file in files if file["validate"]]})
+    return values
+
+
+def _plan_values(snippet: str, files: list[File], view: View, target: Target, node: NodeView) -> dict[str, Any]:
+    """Return the values of either step. The script undoes each record of that step that `kept` does not list."""
+    node_files = _plan_files(_list_files(view, node), target, collect_values(view, node))
+    planned = [file for file in node_files if file["step"] == snippet]
     absent_paths = [file.path for file in files if file.absent]
     return {
         "function": snippet,
         "files": planned,
+        "secret_values": _plan_secret_values(node_files),
         "validated": {program: _list_validated_files(planned, program) for program in ("sshd", "sudo")},
         "removed_sshd_files": [path for path in absent_paths if get_validating_program(path) == "sshd"],
         "kept": [key for file in files for key in _list_record_keys(file)],
@@ -115,6 +134,8 @@ def _list_record_keys(file: File) -> list[str]:
     "PATH|due" notes that the entry's command `run` has yet to succeed, and "PATH|run" that it has run.
     """
     keys = [f"{file.path}|lines" if file.lines else file.path]
+    if names := list_value_names(file):
+        keys += [f"{file.path}|template", *(f"{name}|value" for name in dict.fromkeys(names))]
     return [*keys, f"{file.path}|due", f"{file.path}|run"] if file.run else keys
 
 
@@ -135,7 +156,11 @@ def _plan_file(file: File, target: Target, identifier: str) -> dict[str, Any]:
         attributes.append(owner)
 
     copy = f"{_VALIDATION_DIRECTORY}/{file.path.rpartition('/')[2]}"
+    value_names = sorted(set(list_value_names(file)))
     return _plan_root_only_check(file) | {
+        "step": "apt_files" if _precedes_packages(file) else "files",
+        "values": value_names,
+        "filled": [" ".join(value_names), *attributes] if value_names else [],
         "path": file.path,
         "identifier": identifier,
         "attributes": attributes,
@@ -143,7 +168,7 @@ def _plan_file(file: File, target: Target, identifier: str) -> dict[str, Any]:
         "validate": [word.replace("%s", copy) for word in file.validate],
         "validated_copy": copy,
         "run": list(file.run),
-        "output": "hidden" if file.secret else "shown",
+        "output": "hidden" if has_secret(file) else "shown",
         "has_cron_users": _has_cron_users(file),
     }
 
@@ -185,7 +210,7 @@ def _plan_content(file: File, values: dict[str, str], identifier: str) -> dict[s
 
 def _get_default_mode(file: File, target: Target) -> str:
     """Return the mode for an entry that has none, or "" to leave it unchanged."""
-    if file.secret:
+    if has_secret(file):
         return "0600"
     if get_validating_program(file.path) == "sudo" and not file.directory:
         # visudo -c rejects any mode but the one that sudo was built with (--with-sudoers-mode in ALT's sudo.spec).

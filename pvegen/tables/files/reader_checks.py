@@ -10,6 +10,7 @@ from pvegen.tables.files.content import is_binary
 from pvegen.tables.files.content_checks import locate_text
 from pvegen.tables.files.model import File
 from pvegen.tables.files.readers import Reader, find_readers, is_meant_to_be_read
+from pvegen.tables.files.template import has_secret
 
 _ABSOLUTE_PATH = re.compile(rb"/[\w@+./-]+")
 # A job in a cron table: a keyword such as "@daily" or five time fields, and then the rest.
@@ -78,7 +79,7 @@ def _check_attributes(context: CheckContext, here: Path, file: File, reader: Rea
 
 def _list_wrong_attributes(file: File, reader: Reader) -> Iterator[tuple[str, str]]:
     """Yield each of the keys `mode` and `owner` that makes the program ignore the file, with the right value."""
-    mode = int(file.mode or ("0600" if file.secret else "0644"), 8)
+    mode = int(file.mode or ("0600" if has_secret(file) else "0644"), 8)
     if "executable" in reader.needs and not mode & 0o111:
         yield "mode", f"{mode | (mode & 0o444) >> 2 | 0o500:04o}"
 

@@ -9,7 +9,7 @@ from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_v
 from pvegen.script.risks import Risk, get_rank
 from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.files.model import File
-from pvegen.tables.files.template import PLACEHOLDER, get_placeholder_name
+from pvegen.tables.files.template import PLACEHOLDER, get_placeholder_name, has_secret
 
 _LOGIN_PATHS = ("/etc/pam.", "/etc/security/", "/etc/nsswitch.conf")
 
@@ -30,7 +30,7 @@ def _leaves_attribute_unchanged(edit: Edit) -> bool:
         return False
 
     file = edit.old.description.file[edit.entry_index]
-    has_default_mode = file.secret or get_validating_program(file.path) == "sudo"
+    has_default_mode = has_secret(file) or get_validating_program(file.path) == "sudo"
     returns_to_default = edit.path[-1] == "mode" and has_default_mode
     return not returns_to_default
 

@@ -7,6 +7,7 @@ from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.host_paths import is_apt_path
 from pvegen.script import Step
 from pvegen.tables.files.model import File
+from pvegen.tables.files.template import has_secret
 from pvegen.tables.units.model import Service
 from pvegen.targets import Target
 
@@ -42,7 +43,7 @@ def _list_secret_files(service: Service, files: list[File]) -> list[str]:
     if service.state != "running":
         return []
     units = (None, service.name, service.file_name)
-    secrets = (file for file in files if file.secret and not is_apt_path(file.path))
+    secrets = (file for file in files if has_secret(file) and not is_apt_path(file.path))
     return [file.path for file in secrets if (file.restart or file.reload) in units]
 
 
