@@ -105,7 +105,7 @@ keep_unit() {
 # leave a partial line.
 add_line() {
     # Any user can read an argument, and the line may have the checksum of a secret.
-    if printf '%s\n' "$2" | grep -q -F -x -f - "$state_dir/$1"; then return 0; fi
+    if printf '%s\n' "$2" 2>/dev/null | grep -q -F -x -f - "$state_dir/$1"; then return 0; fi
     # "awk 1" works like cat, but adds a missing final newline.
     { awk 1 "$state_dir/$1" && printf '%s\n' "$2"; } >"$state_dir/list.new" || cannot_write
     replace "$state_dir/list.new" "$state_dir/$1" || cannot_write

@@ -10,6 +10,13 @@ save_secret_value() {
     tidy
 }
 
+# validate_new_value PATH FUNCTION NAMES MODE [OWNER]: stops unless the validator accepts the file with the new value.
+validate_new_value() {
+    select_template "$@"
+    if ! has_applied_template || ! has_secret_values "$3"; then return 0; fi
+    prepare_host_file "$1" print_filled_template "$(print_filled_checksum)" "$4" "${5:-}"
+}
+
 # write_filled_file PATH FUNCTION SHA-256 MODE OWNER NAMES: replaces or creates the file from the current template.
 write_filled_file() {
     write_host_file "$1" print_filled_template "$3" "$4" "$5" secret

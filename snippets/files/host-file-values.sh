@@ -48,10 +48,15 @@ select_template() {
     template_path=$1 template_printer=$2 template_values=$3 template_mode=$4 template_owner=${5:-}
 }
 
+# print_template: prints the current template.
+print_template() {
+    "$template_printer"
+}
+
 # print_filled_template: prints the current template with its values, which perl reads from the store.
 print_filled_template() {
     # shellcheck disable=SC2016,SC2086 # for perl; split into words
-    "$template_printer" | perl -0777 -e '
+    print_template | perl -0777 -e '
         my ($store, $new, @names) = @ARGV;
         my %values;
         for my $name (@names) {
@@ -71,7 +76,7 @@ print_filled_checksum() {
 
 # has_applied_template: returns whether the current template is the one that was applied last.
 has_applied_template() {
-    "$template_printer" | cmp -s - "$state_dir/templates$template_path"
+    print_template | cmp -s - "$state_dir/templates$template_path"
 } 2>/dev/null
 
 # skip_unapplied_template: keeps "secret" from writing a text that no apply has got. A new file is left to apply, because
@@ -137,14 +142,7 @@ accept_filled_file_change() {
 # print_filled_file_diff [plan]: prints the changes of the attributes and of the template.
 print_filled_file_diff() {
     print_attribute_diff "$template_path" "$template_mode" "$template_owner"
-    print_template_diff "$template_path" "$template_printer" "${1:-}"
-}
-
-# validate_new_value PATH FUNCTION NAMES MODE [OWNER]: stops unless the validator accepts the file with the new value.
-validate_new_value() {
-    select_template "$@"
-    if ! has_applied_template || ! has_secret_values "$template_values"; then return 0; fi
-    prepare_host_file "$1" print_filled_template "$(print_filled_checksum)" "$template_mode" "$template_owner"
+    print_template_diff "$template_path" print_template "${1:-}"
 }
 
 # remember_filled_apt_file PATH FUNCTION NAMES MODE [OWNER]: gives APT's simulation the content, if it is known.

@@ -19,8 +19,8 @@ write_host_file() {
     rm -f "$prepared_file"
 }
 
-# prepare_host_file PATH FUNCTION SHA-256 MODE OWNER: writes $prepared_file, and returns whether the validator accepts it.
-# It is in the store, because the directory may belong to a user who could put a link in its place.
+# prepare_host_file PATH FUNCTION SHA-256 MODE OWNER: writes $prepared_file, and returns whether the validator accepts
+# it. It is in the store, because the directory may belong to a user who could put a link in its place.
 prepare_host_file() {
     host_path=$1 host_printer=$2 host_checksum=$3 host_mode=$4 host_owner=$5
     prepared_file=$state_dir/file.new

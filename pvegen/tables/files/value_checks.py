@@ -8,8 +8,8 @@ from pvegen.tables.files.content_checks import locate_text
 from pvegen.tables.files.readers import find_readers
 from pvegen.tables.files.template import list_value_names
 
-_BOOT_PATH = re.compile(r"/boot/|/etc/(?:default/grub|grub\.d/|kernel/|initramfs-tools/|initrd\.mk|modules)")
-_UNIT_PATH = re.compile(r"(?:/etc|/usr(?:/local)?/lib)/systemd/(?:system|user)(?:\.control)?/")
+_BOOT_PATH = re.compile(r"/etc/(?:default/grub|grub\.d/|kernel/|initramfs-tools/|initrd\.mk|modules)")
+_UNIT_PATH = re.compile(r"(?:/etc|/usr/local/lib)/systemd/(?:system|user)(?:\.control)?/")
 
 
 def check_secret_values(context: CheckContext) -> None:
@@ -26,8 +26,8 @@ def _find_unsafe_reader(path: str) -> str:
     """Return the program that reads a file which must have no secret, or else ""."""
     if host_paths.get_boot_follow_up(path) or _BOOT_PATH.match(path):
         return "the boot process"
-    if _UNIT_PATH.match(host_paths.normalize_path(path)):
+    if _UNIT_PATH.match(path):
         return "systemd"
     if any(reader.program == "cron" for reader in find_readers(path)):
         return "cron"
-    return "APT" if path.startswith("/etc/apt/sources.list") else host_paths.get_validating_program(path)
+    return host_paths.get_validating_program(path)

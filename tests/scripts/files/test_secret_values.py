@@ -86,7 +86,7 @@ def test_a_value_is_only_in_its_files_and_the_store_until_they_are_deleted() -> 
         assert (box.read(STORED), box.read(PATH), search("marked-bad")) == (FIRST, filled, set())
         box.put(PATH, f"{filled}marked-edit\n", 0o644)
         assert list_faults(set_value(78, SECOND)) == ["file.by_hand"]
-        assert list_faults(run(1, "verify", "--only", "files")) == ["file.differs"]
+        assert list_faults(run(1, "verify", "--only", "files")) == ["file.by_hand", "file.differs", "unit.outdated"]
         run(0, "apply", "--only", "files", "--overwrite")
 
         box.run("rm /run/loaded && touch /run/kill").check()
@@ -107,6 +107,15 @@ def test_a_value_is_only_in_its_files_and_the_store_until_they_are_deleted() -> 
         plan()
         apply_exactly(box, "--only", "files")
         assert search("marked-") == set() and box.read(f"{support.STATE}/alone/entries") == ""
+
+        # A value that precedes its files is kept for them, and a rollback removes it.
+        install(box, describe(25))
+        set_value(0, SECOND)
+        assert search("marked-") == {STORED}
+        run(0, "apply", "--only", "files")
+        assert search("marked-") == {PATH, PRODUCT, STORED}
+        run(0, "rollback")
+        assert search("marked-") == {PRODUCT}
 
         checksums = [hashlib.sha256(text.encode()).hexdigest()[:16] for text in (FIRST, SECOND, filled)]
         assert not [text for text in ("marked-", *checksums) if text in "".join(outputs)]
