@@ -17,7 +17,7 @@ TEMPLATE = f"{TEXT}template = true\n"
 
 
 def load(keys: str, path: str = "/etc/app.conf") -> LoadResult:
-    text = f"{describe_small_cluster(target="pve-9")}[[file]]\npath = '{path}'\n{keys}\n"
+    text = f"{describe_small_cluster(target='pve-9')}[[file]]\npath = '{path}'\n{keys}\n"
     return load_description_text("x.toml", text, None, lambda _: b"{{ secret.db }}")
 
 
