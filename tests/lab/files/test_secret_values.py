@@ -132,7 +132,7 @@ def test_a_password_is_only_in_its_file_its_table_and_the_store(lab: MakeLab, tm
     assert_only_copies(THIRD)
 
     (folder / "cluster.toml").write_text(text)
-    with_removals = pvegen(0, "apply", "--yes")
-    print(with_removals)
-    assert "value/relay" in with_removals
+    removal = pvegen(0, "apply", "--yes", "--allow-removals")
+    print(removal)
+    assert "value/relay" in removal
     assert search_node(node, MARK) == set()

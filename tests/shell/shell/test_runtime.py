@@ -101,6 +101,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     tables += '[[storage]]\nid = "disk"\ntype = "zfspool"\npool = "tank"\n[[pool]]\nname = "web"\nstorages = ["disk"]\n'
     tables += '[[storage]]\nid = "subvolumes"\ntype = "btrfs"\npath = "/srv/btrfs"\n'
     tables += format_table("[[acl]]", path="/", groups=["ops-corp"], roles=["PVEAuditor"])
+    tables += format_table("[[file]]", path="/etc/app.conf", content="{{ secret.app }}", template=True)
     url = "https://chat/{{ secrets.room }}/{{ secrets.key }}"
     tables += format_table("[[notifications.webhook]]", name="chat", method="post", url=url)
     sdn = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
