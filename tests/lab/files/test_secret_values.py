@@ -55,12 +55,10 @@ exit 1
 """
 
 
-def search_node(node: Node, text: str) -> set[str]:
-    """Returns all files of the node that have the text, including those in memory and in /etc/pve."""
+def search_node(node: Node) -> set[str]:
+    """Returns all files of the node that have one of the passwords, including those in memory and in /etc/pve."""
     files = r"find / \( -path /proc -o -path /sys \) -prune -o -type f -print0"
-    return set(
-        node.run(f"{files} | xargs -0 grep -l -s -F -f /dev/fd/3 3<<END\n{text}\nEND", timeout=900).stdout.split()
-    )
+    return set(node.run(f"{files} | xargs -0 grep -l -s -F -e {MARK}", timeout=900).stdout.split())
 
 
 def assert_login(node: Node, subject: str, password: str) -> None:
@@ -91,7 +89,7 @@ def test_a_password_is_only_in_its_file_its_table_and_the_store(lab: MakeLab, tm
         return output
 
     def assert_only_copies(password: str) -> None:
-        assert search_node(node, MARK) == {TABLE, f"{TABLE}.db", STORED}
+        assert search_node(node) == {TABLE, f"{TABLE}.db", STORED}
         assert node.read(STORED) == password
         assert subprocess.run(["grep", "-r", "-q", MARK, folder, stick], check=False).returncode == 1
 
@@ -116,7 +114,7 @@ def test_a_password_is_only_in_its_file_its_table_and_the_store(lab: MakeLab, tm
         console.run(f"cd {MOUNT} && tar -xf mypve.tar && cd mypve")
         output = console.run(APPLY)
         assert "value/relay: set from the sealed file." in output and MARK not in output
-        assert search_node(node, MARK) == {TABLE, f"{TABLE}.db", STORED}
+        assert search_node(node) == {TABLE, f"{TABLE}.db", STORED}
         console.run("cd /")
     assert_login(node, "second", SECOND)
     assert_only_copies(SECOND)
@@ -126,7 +124,7 @@ def test_a_password_is_only_in_its_file_its_table_and_the_store(lab: MakeLab, tm
     assert workstation.pvegen("secret", "value/relay", given=f"{THIRD}\n").returncode != 0
     support.wait_for_lock_release(node)
     assert not node.exists("/usr/sbin/postmap.real")
-    assert {path for path in search_node(node, MARK) if not path.startswith(support.STATE)} == {TABLE, f"{TABLE}.db"}
+    assert {path for path in search_node(node) if not path.startswith(support.STATE)} == {TABLE, f"{TABLE}.db"}
     pvegen(0, "secret", "value/relay", given=f"{THIRD}\n")
     assert_login(node, "third", THIRD)
     assert_only_copies(THIRD)
@@ -135,4 +133,4 @@ def test_a_password_is_only_in_its_file_its_table_and_the_store(lab: MakeLab, tm
     removal = pvegen(0, "apply", "--yes", "--allow-removals")
     print(removal)
     assert "value/relay" in removal
-    assert search_node(node, MARK) == set()
+    assert search_node(node) == set()
