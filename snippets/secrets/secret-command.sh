@@ -24,6 +24,7 @@ call_secret() {
         account/*) only=accounts ;;
         file/etc/apt/*) only=apt-files ;;
         file/*) only=files ;;
+        value/*) select_value_steps ;;
     esac
     run_call want_recorded_version
 }
@@ -46,4 +47,14 @@ want_recorded_version() {
         record_secret_version "$version_file" "$version_lines" "$secret" "$new_version"
     subtest_end
     step=$step_of_secret
+}
+
+# select_value_steps: selects the script's steps of [[file]], as both can use a value. An absent step would be undone.
+select_value_steps() {
+    if is_word files "$absent_steps" || ! is_word files "$step_names"; then
+        only=apt-files
+    else
+        only=files
+        is_word apt-files "$absent_steps" || further_step=apt-files
+    fi
 }

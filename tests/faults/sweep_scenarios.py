@@ -137,6 +137,19 @@ def start_secret(_folder: Path) -> Iterator[Subject]:
         yield _describe_node_script(box, text, *words, stdin=f"{SECRET}\n")
 
 
+@contextmanager
+def start_value_of_edited_file(_folder: Path) -> Iterator[Subject]:
+    """A new value would overwrite the manual edit."""
+    text = NODE + '[[file]]\npath = "/etc/app.conf"\ncontent = "{{ secret.app }}"\ntemplate = true\n'
+    words = ("secret", "value/app", "--password-fd", "0")
+    with Sandbox("pve-9", "pve1") as box:
+        box.put(support.PLACE, support.build(text)["pve1"])
+        support.run(box, *words, stdin=f"{SECRET}\n").expect(0)
+        support.run(box, "apply", "--only", "files").expect(0)
+        box.run("echo edited >>/etc/app.conf").check()
+        yield _describe_node_script(box, text, *words, stdin=f"{SECRET}\n")
+
+
 def _set_secrets(box: Sandbox) -> None:
     for name in ("realm/staff", "user/anna@pve"):
         support.run(box, "secret", name, "--password-fd", "0", stdin=f"{SECRET}\n").expect(0)
@@ -312,6 +325,7 @@ SCENARIOS = {
     "verify": Scenario(start_verify, 0, "TAP", sample=4),
     "cluster-verify": Scenario(start_cluster_verify, 0, "realm/staff", sample=2),
     "secret": Scenario(start_secret, 0, "user/anna@pve", sample=1),
+    "secret-value": Scenario(start_value_of_edited_file, 78, "/etc/app.conf", ("mv -fT *",), sample=1),
     "join-data": Scenario(start_join_with_own_user, 78, "user:anna@pve", sample=2),
     "disks-guest": Scenario(start_pool_on_guest_disk, 78, "scsi1 of VM 100", _FORMATTING),
     "disks-volumes": Scenario(start_pool_on_volumes, 78, "shared/vm-101-disk-0", _FORMATTING),
