@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7190fc6fdef9f63c77687009824c58a0a576ed003baaca784df45d5a949177dc'
+digest='befef4827e9aae8fc2c5144b871d53c8155f7c0ed56175bbf0bd5091b1482b04'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -8458,7 +8458,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 5d46c6727cfebdb2f08090c6371e64110b6cc50f555c9edcf96355d92f514300
+# RUNTIME 0.17.0 etcnet 7789430dd6e3beb6d2d05ae6729b4237517733ab03d3a9b170c7c5011d62d900
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8466,7 +8466,7 @@ list_replication_targets() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 7b4359cc027ad54dcd3d248f82d489a73f5ab6f6c1c03ba924999fec4f6af197
+# HANDS 051fd5a1a9a744d0a6abee0bb5915be675f659404708537e364264e98ab1e3ea
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -8945,6 +8945,7 @@ write_receipt() {
 #   first/PATH       the original file; absent if there was none
 #   written/PATH     the content that we wrote last, unless it is a secret
 #   lines/PATH       the original and the written text of the single lines that we have set
+#   templates/PATH   the last template of a file with secret values, which are in values/NAME
 #   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
 #   paths-before.new a backup of "paths", while a network change is in progress
 #   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
@@ -9044,7 +9045,8 @@ keep_unit() {
 # add_line LIST LINE: appends LINE unless LIST already has it. LIST is replaced atomically, because a full disk could
 # leave a partial line.
 add_line() {
-    if grep -q -F -x -e "$2" "$state_dir/$1"; then return 0; fi
+    # Any user can read an argument, and the line may have the checksum of a secret.
+    if printf '%s\n' "$2" 2>/dev/null | grep -q -F -x -f - "$state_dir/$1"; then return 0; fi
     # "awk 1" works like cat, but adds a missing final newline.
     { awk 1 "$state_dir/$1" && printf '%s\n' "$2"; } >"$state_dir/list.new" || cannot_write
     replace "$state_dir/list.new" "$state_dir/$1" || cannot_write
@@ -9419,6 +9421,21 @@ forget_lines() {
     if ! is_changing || [ ! -f "$state_dir/lines$1" ]; then return 0; fi
     guard_path "$1"
     rm -f "$state_dir/lines$1" && find "$state_dir/lines" -type d -empty -delete
+}
+
+# --- State-changing functions for undoing secret values and their templates
+
+# forget_template PATH: removes the template from the store. A later one may have the path of an empty directory.
+forget_template() {
+    rm -f "$state_dir/templates$1"
+    find "$state_dir/templates" -type d -empty -delete 2>/dev/null
+    forget_entry "$1|template"
+}
+
+# remove_secret_value NAME: removes the value from the store.
+remove_secret_value() {
+    { rm -f "$state_dir/values/$1" && flush "$state_dir/values/"; } || cannot_write
+    forget_entry "$1|value"
 }
 
 # --- State-changing functions for undoing [[file]]
@@ -11691,7 +11708,7 @@ can_leave_test_to_verify() {
 comes_to() {
     steps_after_from=" $step_names "
     steps_after_from=${steps_after_from#*" $from "} # all steps, without --from
-    is_word "$1" "${only:-$from $steps_after_from}"
+    is_word "$1" "${only:-$from $steps_after_from} ${further_step:-}"
 }
 
 # begin_call NAME: prepares a command that does not run the steps.
@@ -16508,7 +16525,7 @@ undo_command_entry() {
     if is_word "$commanded_file|lines" "$described_file_keys"; then return 1; fi
     if is_path_excepted "$commanded_file"; then return 1; fi
     case $1 in
-        *'|twins-'*) return 1 ;; # see undo_twins_entry
+        *'|twins-'* | *'|template' | *'|value') return 1 ;; # see undo_twins_entry and undo_other_values
         *'|run') undo_file_command "$commanded_file" "$2" ;;
         *'|'*) ! has_entry "$commanded_file|run" ;;
         *) return 1 ;; # a directory whose undo has failed
@@ -17169,6 +17186,65 @@ END
     [ "${#packaged_checksum}" -ge 32 ]
 }
 
+# --- Undoing secret values and their templates, after the step has restored or rewritten their files. A value stays in
+# $state_dir/values while a step has its entry "NAME|value". $released_values lists those that check would forget.
+
+# undo_other_values: forgets the templates, and removes the values, that undo_other_files was not told to keep.
+undo_other_values() {
+    if [ ! -d "$state_dir/values" ] && [ ! -d "$state_dir/templates" ]; then return 0; fi
+    needed_values=''
+    undo_entries undo_template_entry "$described_file_keys"
+    undo_entries undo_value_entry "$described_file_keys"
+}
+
+# undo_template_entry KEY: forgets a template, unless its file stays. Always fails, because that is no removal to list.
+undo_template_entry() {
+    case $1 in *'|template') set -- "${1%'|'*}" ;; *) return 1 ;; esac
+    if ! is_word "$1" "$described_file_keys" && has_path_record "$1" && ! will_provide original "$1" &&
+        ! is_restored "$1"; then
+        needed_values="$needed_values $(list_template_values <"$(existing "$state_dir/templates$1")" | tr '\n' ' ')"
+    elif is_changing; then
+        forget_template "$1"
+    fi
+    return 1
+}
+
+# list_template_values <TEMPLATE: prints the name in each placeholder.
+list_template_values() {
+    grep -a -o -e '[{][{] secret[.][a-z0-9_]* [}][}]' | sed 's/^[^.]*[.]//; s/ .*//'
+}
+
+# undo_value_entry KEY: handles a value that no file needs as a removal. Always fails, like undo_template_entry.
+undo_value_entry() {
+    case $1 in *'|value') set -- "${1%'|'*}" ;; *) return 1 ;; esac
+    if is_word "$1" "$needed_values"; then
+        return 1
+    elif [ ! -e "$state_dir/values/$1" ] || is_value_of_other_step "$1"; then
+        if [ "$call" = check ]; then released_values="${released_values:-} $1"; fi
+        forget_entry "$1|value"
+    elif [ "$call" = rollback ] || { ! is_word "value/$1" "${secret_names:-}" && request_value_removal "$1"; }; then
+        differs "value/$1" 'remove: no longer described' '' remove_secret_value "$1"
+    fi
+    return 1
+}
+
+# is_value_of_other_step NAME: returns whether the other step of [[file]] still has an entry for the value.
+is_value_of_other_step() {
+    ! is_word "$1" "${released_values:-}" && [ "$(grep -c -e "^[a-z-]*files $1|value " "$state_dir/entries")" -gt 1 ]
+}
+
+# request_value_removal NAME: returns whether this run may make or list the removal.
+request_value_removal() {
+    is_checking || request_consent "value/$1" 'remove: no longer described' --fault "files.value_left|name=value/$1" "value/$1 is no longer used by a described file, but is still on the node" \
+        help "Confirm its removal with: sh $again apply --ask"
+}
+
+# describe_remove_secret_value NAME: describes the removal, for a plan.
+describe_remove_secret_value() {
+    printf '%s\n' "removal value/$1" "run rm $state_dir/values/$1" 'mark irreversible'
+    print_effect 4 'no described file uses this secret any more'
+}
+
 # --- Undoing [[file]]. The entries of these steps are:
 #   PATH created, PATH MODE OWNER   a directory
 #   PATH|lines                      single lines of the file are set; a script of 0.6.0 needs this to undo them
@@ -17176,11 +17252,13 @@ END
 #   PATH|due                        the file has changed or its command has started, and that has yet to succeed
 #   PATH|run COMMAND                this command has run for the file
 #   PATH|reload SERVICE             this service loads what the command produces
+#   PATH|template, NAME|value       the store has the file's template, or a secret value
 
 # undo_files: undoes all files and directories.
 undo_files() {
     undo_other_files ''
     reload_after_files
+    undo_other_values
 }
 
 # undo_apt_files: undoes all files and directories of APT.

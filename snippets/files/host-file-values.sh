@@ -50,7 +50,7 @@ select_template() {
 
 # print_template: prints the current template.
 print_template() {
-    "$template_printer"
+    run_query "$template_printer"
 }
 
 # print_filled_template: prints the current template with its values, which perl reads from the store.
@@ -76,8 +76,9 @@ print_filled_checksum() {
 
 # has_applied_template: returns whether the current template is the one that was applied last.
 has_applied_template() {
-    print_template | cmp -s - "$state_dir/templates$template_path"
-} 2>/dev/null
+    [ -f "$state_dir/templates$template_path" ] &&
+        [ "$(print_template | sha256sum)" = "$(sha256sum <"$state_dir/templates$template_path")" ]
+}
 
 # skip_unapplied_template: keeps "secret" from writing a text that no apply has got. A new file is left to apply, because
 # a plan may need the value first, as for a protected repository.

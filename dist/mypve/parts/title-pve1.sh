@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7190fc6fdef9f63c77687009824c58a0a576ed003baaca784df45d5a949177dc'
+digest='befef4827e9aae8fc2c5144b871d53c8155f7c0ed56175bbf0bd5091b1482b04'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='653c0055fb55e566d9a8d887091ae6ccbfce5d19c0b5d6aeb0e999ad03f76e2c'
+digest='3be7faf77e0202823f3b577488b93b140900229b3f2d454d266d8eb8ea0fe63d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

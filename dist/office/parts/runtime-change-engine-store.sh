@@ -2,6 +2,7 @@
 #   first/PATH       the original file; absent if there was none
 #   written/PATH     the content that we wrote last, unless it is a secret
 #   lines/PATH       the original and the written text of the single lines that we have set
+#   templates/PATH   the last template of a file with secret values, which are in values/NAME
 #   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
 #   paths-before.new a backup of "paths", while a network change is in progress
 #   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
@@ -101,7 +102,8 @@ keep_unit() {
 # add_line LIST LINE: appends LINE unless LIST already has it. LIST is replaced atomically, because a full disk could
 # leave a partial line.
 add_line() {
-    if grep -q -F -x -e "$2" "$state_dir/$1"; then return 0; fi
+    # Any user can read an argument, and the line may have the checksum of a secret.
+    if printf '%s\n' "$2" 2>/dev/null | grep -q -F -x -f - "$state_dir/$1"; then return 0; fi
     # "awk 1" works like cat, but adds a missing final newline.
     { awk 1 "$state_dir/$1" && printf '%s\n' "$2"; } >"$state_dir/list.new" || cannot_write
     replace "$state_dir/list.new" "$state_dir/$1" || cannot_write

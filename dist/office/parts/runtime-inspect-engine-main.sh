@@ -150,7 +150,7 @@ can_leave_test_to_verify() {
 comes_to() {
     steps_after_from=" $step_names "
     steps_after_from=${steps_after_from#*" $from "} # all steps, without --from
-    is_word "$1" "${only:-$from $steps_after_from}"
+    is_word "$1" "${only:-$from $steps_after_from} ${further_step:-}"
 }
 
 # begin_call NAME: prepares a command that does not run the steps.

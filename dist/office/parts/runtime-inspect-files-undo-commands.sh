@@ -13,7 +13,7 @@ undo_command_entry() {
     if is_word "$commanded_file|lines" "$described_file_keys"; then return 1; fi
     if is_path_excepted "$commanded_file"; then return 1; fi
     case $1 in
-        *'|twins-'*) return 1 ;; # see undo_twins_entry
+        *'|twins-'* | *'|template' | *'|value') return 1 ;; # see undo_twins_entry and undo_other_values
         *'|run') undo_file_command "$commanded_file" "$2" ;;
         *'|'*) ! has_entry "$commanded_file|run" ;;
         *) return 1 ;; # a directory whose undo has failed

@@ -5,11 +5,13 @@
 #   PATH|due                        the file has changed or its command has started, and that has yet to succeed
 #   PATH|run COMMAND                this command has run for the file
 #   PATH|reload SERVICE             this service loads what the command produces
+#   PATH|template, NAME|value       the store has the file's template, or a secret value
 
 # undo_files: undoes all files and directories.
 undo_files() {
     undo_other_files ''
     reload_after_files
+    undo_other_values
 }
 
 # undo_apt_files: undoes all files and directories of APT.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c87ea58c2299cf3c5dd0f939e4ef33bdc36ade3217feb8bc952bc11f021d364a'
+digest='bd46f5e7ab644d6c6623487e7b14c66035f07d9a7e8b5fc7009642f7581821bc'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -99,6 +99,13 @@ def test_a_mirror_is_reached_with_the_proxy_and_the_password_of_apt(fresh: Node)
         assert refused.failure_ids == ["packages.answers|uri=http://127.0.0.1:9/pve"] and " 401 " in refused.stdout
         box.put(PASSWORDS, "machine http://127.0.0.1:9 login a password b\n", 0o600)
         support.run(box, *steps).expect(2)
+        # The plan uses a secret value before apply has written its file.
+        box.run(["rm", PASSWORDS]).check()
+        content = "machine http://127.0.0.1:9 login a password {{ secret.mirror }}\n"
+        lines += format_file(PASSWORDS, content=content, template=True)
+        fresh.run(lines, *steps).expect(78)
+        support.run(box, "secret", "value/mirror", "--password-fd", "0", stdin="b\n").expect(0)
+        support.run(box, *steps).expect(2)
         missing = fresh.run(lines.replace("/pve", "/other"), "check", "--from", "apt-files").expect(78)
         assert " 404 " in missing.stdout
     finally:
