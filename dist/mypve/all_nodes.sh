@@ -2378,7 +2378,7 @@ offer_secrets() {
 offer_secret() {
     offer_sealed_secret "$1" "$2"
     if [ -z "$unserved_nodes" ]; then return 0; fi
-    if [ -z "$has_explained_prompts" ]; then print_wrapped '' 'Some secrets are missing. At a prompt, Enter skips the secret.'; fi
+    if [ -z "$has_explained_prompts" ]; then print_wrapped '' 'Some secrets need a value. At a prompt, Enter skips the secret.'; fi
     has_explained_prompts=yes
     while prompt_secret "$1" "$(join_words "$unserved_nodes")"; do
         set_secret "$1" "$unserved_nodes" || continue

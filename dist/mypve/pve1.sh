@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='befef4827e9aae8fc2c5144b871d53c8155f7c0ed56175bbf0bd5091b1482b04'
+digest='77790cfcb28d9a8da18ab8a30db08b24ef62c474149e6306e3287db517f0a736'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -8458,7 +8458,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 7789430dd6e3beb6d2d05ae6729b4237517733ab03d3a9b170c7c5011d62d900
+# RUNTIME 0.17.0 etcnet d2aa20918e994e152f5562e16bff72f3f498f14d589f4b1ee1b841bbe5ee4ab0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -15631,7 +15631,7 @@ offer_secrets() {
         if is_word "$offered_secret" "$offered_secrets" || ! is_word "$offered_secret" "${secret_names:-}"; then
             continue
         fi
-        if [ -z "$offered_secrets" ]; then print_wrapped '' 'Some secrets are missing. At a prompt, Enter skips the secret.'; fi
+        if [ -z "$offered_secrets" ]; then print_wrapped '' 'Some secrets need a value. At a prompt, Enter skips the secret.'; fi
         offered_secrets="$offered_secrets $offered_secret"
         while prompt_secret "$offered_secret" "$node"; do
             set_prompted_secret "$offered_secret" || continue

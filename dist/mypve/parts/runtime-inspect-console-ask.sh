@@ -108,7 +108,7 @@ offer_secrets() {
         if is_word "$offered_secret" "$offered_secrets" || ! is_word "$offered_secret" "${secret_names:-}"; then
             continue
         fi
-        if [ -z "$offered_secrets" ]; then print_wrapped '' 'Some secrets are missing. At a prompt, Enter skips the secret.'; fi
+        if [ -z "$offered_secrets" ]; then print_wrapped '' 'Some secrets need a value. At a prompt, Enter skips the secret.'; fi
         offered_secrets="$offered_secrets $offered_secret"
         while prompt_secret "$offered_secret" "$node"; do
             set_prompted_secret "$offered_secret" || continue

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='befef4827e9aae8fc2c5144b871d53c8155f7c0ed56175bbf0bd5091b1482b04'
+digest='77790cfcb28d9a8da18ab8a30db08b24ef62c474149e6306e3287db517f0a736'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

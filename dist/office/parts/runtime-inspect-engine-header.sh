@@ -2,7 +2,7 @@
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 ifupdown2 4b0b9587eee36838c8673ba7a9b5269f85e9f8d7291d1ce3adf1368b7ca8bbde
+# RUNTIME 0.17.0 ifupdown2 aa058d163ab1255d55a5bd64a796075e1fd5a363c3bbccb7ee96478dd3ef8920
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

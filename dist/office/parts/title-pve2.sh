@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bd46f5e7ab644d6c6623487e7b14c66035f07d9a7e8b5fc7009642f7581821bc'
+digest='732dfd94e1b33c8b555863eda12c0ba8fe30ad27e367b83ef92e4a7f06857d9b'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -16,6 +16,7 @@ from pvegen.describe.checks import (
     options,
     passwords,
     secret_placeholders,
+    secret_versions,
     target_support,
     trust,
     unset,
@@ -46,6 +47,7 @@ _CHECKS = (
     passwords.check_passwords,
     secret_placeholders.check_secret_placeholders,
     unset.check_unset_keys,
+    secret_versions.check_secret_versions,
 )
 
 

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.checks.secret_versions import check_secret_versions
 from pvegen.describe.diagnostics.typos import find_misspelt_key
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.lookup import format_table_name
@@ -23,7 +22,6 @@ def check_unset_keys(context: CheckContext) -> None:
             path = (*here, "unset", number)
             if context.is_valid(path, (*here, "type")):
                 _check_name(context, path, entry, name)
-    check_secret_versions(context)
 
 
 def _walk_tables(table: Table, path: Path) -> Iterator[tuple[Path, Table]]:
