@@ -57,7 +57,7 @@ END
 
 # has_described_root_policy: returns whether our block has a value of ssh.root_login. "keep" never writes yes.
 has_described_root_policy() {
-    [ -n "$(print_remembered_policy)" ] || [ "$(print_block_policy)" = yes ]
+    [ -n "$(print_root_login_block '/^# Without ssh[.]root_login: |^[" ]PermitRootLogin"? yes$/p')" ]
 }
 
 # need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.

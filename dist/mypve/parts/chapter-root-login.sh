@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
 # $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
-# CHAPTER root-login c286628bbfa4b5e7b2d1349840f4737d99cd61f04e406b9a42b3e4c93370e177
+# CHAPTER root-login b0fafbd8156c70935fa84d3683bf958d924b962fdd0096721a81b445b8a4edf4
 
 # read_root_login: sets $present_root_policy to that value. Fails if sshd does not print it.
 read_root_login() {
@@ -57,7 +57,7 @@ END
 
 # has_described_root_policy: returns whether our block has a value of ssh.root_login. "keep" never writes yes.
 has_described_root_policy() {
-    [ -n "$(print_remembered_policy)" ] || [ "$(print_block_policy)" = yes ]
+    [ -n "$(print_root_login_block '/^# Without ssh[.]root_login: |^[" ]PermitRootLogin"? yes$/p')" ]
 }
 
 # need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.

@@ -6,19 +6,19 @@ root_login() {
     print_sshd_settings - 0.0.0.0 "$@" | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
-# print_root_login_block: prints our block with its markers, if there is one.
+# print_root_login_block [SED-COMMANDS]: prints our block with its markers, or what the commands print of it.
 print_root_login_block() {
-    sed -n "/^# BEGIN pvegen $cluster: root login/,/^# END/p" "$(existing "$sshd_config")"
+    sed -n -E "/^# BEGIN pvegen $cluster: root login/,/^# END/{ ${1:-p}; }" "$(existing "$sshd_config")"
 }
 
 # print_block_policy: prints the policy of our block. Up to 0.15.0, the keyword was indented instead of quoted.
 print_block_policy() {
-    print_root_login_block | sed -n -E 's/^[" ]PermitRootLogin"? //p'
+    print_root_login_block 's/^[" ]PermitRootLogin"? //p'
 }
 
 # print_remembered_policy: prints the policy that ssh.root_login has replaced, if our block has it.
 print_remembered_policy() {
-    print_root_login_block | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^# Without ssh[.]root_login: //p"
+    print_root_login_block "s/[a-z]*-password\$/$root_by_key/; s/^# Without ssh[.]root_login: //p"
 }
 
 # format_root_login_block POLICY [REPLACED-POLICY]: prints the lines of our block. sshd uses the first value, and

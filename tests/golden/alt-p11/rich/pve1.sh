@@ -515,8 +515,8 @@ step_datacenter() {
     want_no_deleted_options
 }
 
-# Looks for faults, whoever has set the thing up: in the used disks, SAN paths and storages, the address at the next
-# boot, Ceph, HA, the guests that start at boot, backup and replication jobs, and the time source. It changes nothing.
+# Looks for faults in the used disks, SAN paths and storages, the address at the next boot, Ceph, HA, the guests that
+# start at boot, backup and replication jobs, and the time source. It changes nothing.
 step_health() {
     mark_step_advisory # declares that the current step changes nothing, so that its failed queries hold up no apply
     # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
