@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='addd26de0893a0809bdf271a7e3d6156108e52fad86267ca49f65ab072701a1c'
+digest='2409154c71a54a0877bc7aea41eda1068e2873d06ac04cea09c7794ed444d03f'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -404,8 +404,8 @@ step_manager() {
     record_tested 'quorum'
 }
 
-# Looks for faults, whoever has set the thing up: in the used disks, SAN paths and storages, the address at the next
-# boot, Ceph, HA, the guests that start at boot, backup and replication jobs, and the time source. It changes nothing.
+# Looks for faults in the used disks, SAN paths and storages, the address at the next boot, Ceph, HA, the guests that
+# start at boot, backup and replication jobs, and the time source. It changes nothing.
 step_health() {
     mark_step_advisory # declares that the current step changes nothing, so that its failed queries hold up no apply
     # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
@@ -4713,7 +4713,7 @@ make_root_key() {
 # ---------------------------------------------------------------------------
 # Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
 # $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
-# CHAPTER root-login c286628bbfa4b5e7b2d1349840f4737d99cd61f04e406b9a42b3e4c93370e177
+# CHAPTER root-login b0fafbd8156c70935fa84d3683bf958d924b962fdd0096721a81b445b8a4edf4
 
 # read_root_login: sets $present_root_policy to that value. Fails if sshd does not print it.
 read_root_login() {
@@ -4769,7 +4769,7 @@ END
 
 # has_described_root_policy: returns whether our block has a value of ssh.root_login. "keep" never writes yes.
 has_described_root_policy() {
-    [ -n "$(print_remembered_policy)" ] || [ "$(print_block_policy)" = yes ]
+    [ -n "$(print_root_login_block '/^# Without ssh[.]root_login: |^[" ]PermitRootLogin"? yes$/p')" ]
 }
 
 # need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
@@ -6588,7 +6588,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet d2aa20918e994e152f5562e16bff72f3f498f14d589f4b1ee1b841bbe5ee4ab0
+# RUNTIME 0.17.0 etcnet ce8eefb55193f34894d6a2911f634b2bc3c36af74305d23f2ea5484e2813fa0b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14608,7 +14608,7 @@ select_unchanged_hook_jobs() {
             *"$line_break$hook_job node=$node$line_break"*) will_keep_hook "$1" || continue ;;
             *"$line_break$hook_job node="*) continue ;;
             *"$line_break$hook_job "*) will_keep_hook "$1" || continue ;;
-            *) ! is_deleted_job "$hook_job" && will_keep_hook "$1" || continue ;;
+            *) if is_deleted_job "$hook_job" || ! will_keep_hook "$1"; then continue; fi ;;
         esac
         if [ -n "$hook_job" ]; then printf '%s\n' "$hook_job $hook_origin"; fi
     done
@@ -18235,19 +18235,19 @@ root_login() {
     print_sshd_settings - 0.0.0.0 "$@" | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
-# print_root_login_block: prints our block with its markers, if there is one.
+# print_root_login_block [SED-COMMANDS]: prints our block with its markers, or what the commands print of it.
 print_root_login_block() {
-    sed -n "/^# BEGIN pvegen $cluster: root login/,/^# END/p" "$(existing "$sshd_config")"
+    sed -n -E "/^# BEGIN pvegen $cluster: root login/,/^# END/{ ${1:-p}; }" "$(existing "$sshd_config")"
 }
 
 # print_block_policy: prints the policy of our block. Up to 0.15.0, the keyword was indented instead of quoted.
 print_block_policy() {
-    print_root_login_block | sed -n -E 's/^[" ]PermitRootLogin"? //p'
+    print_root_login_block 's/^[" ]PermitRootLogin"? //p'
 }
 
 # print_remembered_policy: prints the policy that ssh.root_login has replaced, if our block has it.
 print_remembered_policy() {
-    print_root_login_block | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^# Without ssh[.]root_login: //p"
+    print_root_login_block "s/[a-z]*-password\$/$root_by_key/; s/^# Without ssh[.]root_login: //p"
 }
 
 # format_root_login_block POLICY [REPLACED-POLICY]: prints the lines of our block. sshd uses the first value, and

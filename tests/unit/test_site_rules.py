@@ -61,7 +61,7 @@ def test_a_set_up_must_end_with_a_working_site(
 
 @pytest.mark.not_quick
 def test_causes_and_commands_come_only_from_the_output() -> None:
-    [clone] = obstacles.list_obstacles(parse_spec("nodes.2 member.clone"))
+    [clone] = obstacles.list_obstacles(parse_spec("nodes.2 member.clone time.server"))
     cause = str(Messages().format_plain_message("join.copy", member="pve1"))
     advice = str(Messages().format_plain_message("join.copy_do", dir="/etc/ssh", unit="other"))
     assert obstacles.find_named_obstacles(cause, [clone]) == [clone]

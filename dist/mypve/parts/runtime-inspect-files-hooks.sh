@@ -95,7 +95,7 @@ select_unchanged_hook_jobs() {
             *"$line_break$hook_job node=$node$line_break"*) will_keep_hook "$1" || continue ;;
             *"$line_break$hook_job node="*) continue ;;
             *"$line_break$hook_job "*) will_keep_hook "$1" || continue ;;
-            *) ! is_deleted_job "$hook_job" && will_keep_hook "$1" || continue ;;
+            *) if is_deleted_job "$hook_job" || ! will_keep_hook "$1"; then continue; fi ;;
         esac
         if [ -n "$hook_job" ]; then printf '%s\n' "$hook_job $hook_origin"; fi
     done

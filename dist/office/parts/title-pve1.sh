@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e0533e49ee5bc8afd740a6d5489d28909025a6963da148cc3e85a80c9d7ee1e5'
+digest='ceb240f88c03658b4a71ac18aabc9f2a554146670af08c781c9581339587e357'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

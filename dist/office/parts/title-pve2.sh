@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='732dfd94e1b33c8b555863eda12c0ba8fe30ad27e367b83ef92e4a7f06857d9b'
+digest='5266814fb3ec841dfeb841d9a3b0a700dfae7ad09a3226db792a5431b12b5597'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
