@@ -18,7 +18,7 @@ from pvegen.pve.deleted_keys import (
     list_resettable_options,
 )
 from pvegen.pve.harmless import format_harmless_options, load_declaration
-from pvegen.pve.storage import list_options_that_keep_volumes
+from pvegen.pve.storage import TYPES, list_options_that_keep_volumes
 from pvegen.shell import awk, layout, programs, quote, remote_programs, site_code
 from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, locate_snippet, make_snippet_error
 from pvegen.support.bytecode import TemplateCache
@@ -103,6 +103,7 @@ class Templates:
             "harmless_options": "\n".join(format_harmless_options(load_declaration()["files"])),
             "format_removal_rules": removal_rules.format_all_rules,
             "format_removal_sources": removal_rules.format_all_sources,
+            "default_content": " ".join(f"{name}={','.join(sorted(kind.content))}" for name, kind in TYPES.items()),
             "option_defaults": "\n".join(format_defaults()),
             "resettable_options": list_resettable_options(),
             "reset_options": list_reset_options(),

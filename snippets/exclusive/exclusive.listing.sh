@@ -6,12 +6,15 @@
 # shellcheck disable=SC1003,SC2016 # awk text
 awk_removals={{ awk("exclusive/model", "exclusive/undescribed", "exclusive/verdicts", "exclusive/storages", "exclusive/grants", "exclusive/effects", "exclusive/print") }}
 
+default_content={{ default_content | string }}
+
 # find_removals: sets $removals. If anything cannot be read, it reports that and fails.
 find_removals() {
     removes_now=''
     if is_applying; then removes_now=1; fi
     if removals=$(list_removal_facts |
-        declared=$harmless_options awk -v IsApplying="$removes_now" "$awk_harmless$awk_object_names$awk_removals"); then
+        declared=$harmless_options awk -v IsApplying="$removes_now" -v DefaultContent="$default_content" \
+            "$awk_harmless$awk_object_names$awk_removals"); then
         return 0
     fi
     failed {{ fault("exclusive.unreadable") }} found "$removals" help {{ m("exclusive.unreadable_do") }}

@@ -71,8 +71,15 @@ function print_options(name,    lines, count, i, key, value) {
         if (key != "type" && !is_harmless(Definition[Object[name, "kind"], "file"], key, value)) value = "(hidden)"
         # Proxmox VE writes a set in another order each time, which must not make a plan stale.
         if (key ~ /^(content|content-dirs|(exit)?nodes|resources|prune-backups|privs)$/) value = sort_items(value)
+        if (key == "content" && is_default_content(name, value)) continue
         print "option " key "=" value
     }
+}
+
+# Any change of storage.cfg writes the default content of all storages (parse_config in PVE::Storage::Plugin), and so
+# would an earlier removal of the same plan. DefaultContent has a word TYPE=CONTENT for each type.
+function is_default_content(name, content) {
+    return index(" " DefaultContent " ", " " Object[name, "type"] "=" content " ")
 }
 
 function sort_items(list,    items, count, i, at, item) {

@@ -6,7 +6,7 @@
 #   remove      it can be removed              unplanned   it could be, but the plan of this run lacks it
 #   leaving     Proxmox VE is removing it      waits       other objects must be created or removed first
 # Any other verdict names an obstacle that needs a manual step, such as in-use. $removal_cause has the details.
-# CHAPTER exclusive 5aaef3c31802a07dcc4989757564fc3219d5a67704aea92a0e77c8985a70a1b8
+# CHAPTER exclusive f6bd6612febc659f12e41807a799ef44d3ad18d110fe30671071f7f8f8349737
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
 # history of applied scripts keeps an older script from removing what a newer one has added.
@@ -1137,8 +1137,15 @@ function print_options(name,    lines, count, i, key, value) {
         if (key != "type" && !is_harmless(Definition[Object[name, "kind"], "file"], key, value)) value = "(hidden)"
         # Proxmox VE writes a set in another order each time, which must not make a plan stale.
         if (key ~ /^(content|content-dirs|(exit)?nodes|resources|prune-backups|privs)$/) value = sort_items(value)
+        if (key == "content" && is_default_content(name, value)) continue
         print "option " key "=" value
     }
+}
+
+# Any change of storage.cfg writes the default content of all storages (parse_config in PVE::Storage::Plugin), and so
+# would an earlier removal of the same plan. DefaultContent has a word TYPE=CONTENT for each type.
+function is_default_content(name, content) {
+    return index(" " DefaultContent " ", " " Object[name, "type"] "=" content " ")
 }
 
 function sort_items(list,    items, count, i, at, item) {
@@ -1195,12 +1202,15 @@ function get_placeholder(name, key,    holder) {
 }
 '
 
+default_content='dir=images,rootdir btrfs=images,rootdir lvm=images lvmthin=images,rootdir zfspool=images,rootdir nfs=images cifs=images iscsi=images iscsidirect=images zfs=images rbd=images cephfs=backup pbs=backup esxi=import'
+
 # find_removals: sets $removals. If anything cannot be read, it reports that and fails.
 find_removals() {
     removes_now=''
     if is_applying; then removes_now=1; fi
     if removals=$(list_removal_facts |
-        declared=$harmless_options awk -v IsApplying="$removes_now" "$awk_harmless$awk_object_names$awk_removals"); then
+        declared=$harmless_options awk -v IsApplying="$removes_now" -v DefaultContent="$default_content" \
+            "$awk_harmless$awk_object_names$awk_removals"); then
         return 0
     fi
     failed --fault 'exclusive.unreadable' 'the cluster'\''s objects and guests cannot be read completely, so nothing is removed' found "$removals" help 'Check that the files in /etc/pve can be read (systemctl status pve-cluster). If a permission is named above, correct its line in /etc/pve/user.cfg.'
