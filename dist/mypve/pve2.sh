@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2409154c71a54a0877bc7aea41eda1068e2873d06ac04cea09c7794ed444d03f'
+digest='e048a2423da61ec6f936f4a8434df45ad472a9fa90b35bdb36aa3eca1eb72957'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -471,7 +471,7 @@ step_health() {
 
 # ---------------------------------------------------------------------------
 # Whether this node's backup jobs can succeed, and their results, from the scheduler's state files and the task logs.
-# CHAPTER backup-results 8dda322354a5ba946e06ac493b8197e28fe493aedd84bf18e78cdfd05f32206b
+# CHAPTER backup-results f847db08ac98dcbf8431a52b2c60a0cffb1722e12c2774f2fa3ee4c24e0e39f1
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -744,10 +744,12 @@ END { print_failure() }
 check_backup_results() {
     if [ "$phase" != want ] || ! has_backup_subjects; then return 0; fi
     while read -r backup_record backup_job backup_fields; do
-        # shellcheck disable=SC2086 # split into words
         case $backup_record in
             missing) report_missing_backup_guest "$backup_job" "$backup_fields" ;;
-            job) check_backup_job "$backup_job" $backup_fields ;;
+            job)
+                # shellcheck disable=SC2086 # split into words
+                check_backup_job "$backup_job" $backup_fields
+                ;;
             storage) expect_backup_storage "$backup_job" "$backup_fields" ;;
             empty) add_closing_note "Backup job $backup_job selects no guest, and saves nothing." ;;
             unsaved) add_closing_note "Guests that no backup job saves: $backup_job ($backup_fields)." ;;
@@ -6588,7 +6590,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet ce8eefb55193f34894d6a2911f634b2bc3c36af74305d23f2ea5484e2813fa0b
+# RUNTIME 0.17.0 etcnet 789595a194cc341187f656d5ffd7cb81afc9eb409003f02e3b2278d152f86ce2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -25876,8 +25878,10 @@ list_cron_jobs() {
     [ -e /etc/pve/vzdump.cron ] || return 0
     # shellcheck disable=SC2016 # perl text
     run_query perl -ne '
-        my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
-        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
+        my ($minute, $hour, $days, $command, $words) =
+            m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
+        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n",
+            ++$jobs, $hour, $minute, $command !~ /#/;
         # What follows the command, such as a call of a monitoring URL, may be secret.
         ($words) = $words =~ /^((?:\047[^\047]*\047|(?!\s\d>)[^;&|<>])*)/;
         print "\t$1 $+\n" while $words =~ s/--(\S+) (?:\047([^\047]*)\047(?!\S)|(\S+))//;

@@ -2840,7 +2840,8 @@ list_backup_storages() {
 require_no_new_failures() {
     failures=$(list_verify_failures | drop_expected_failures)
     # A job can fail because the node was away, and recovers only at its next run. Its storage may be a guest.
-    job_failure='[[:blank:]][a-z-]+: (backup[.](last_run|stalled|missing_guest)|storage[.][a-z]+_target|replication[.]last_runs)[|]'
+    job_failure='backup[.](last_run|stalled|missing_guest)|storage[.][a-z]+_target|replication[.]last_runs'
+    job_failure="[[:blank:]][a-z-]+: ($job_failure)[|]"
     # The steps that describe or use such a storage report it too.
     job_storage='[[:blank:]][a-z-]+: (storage[.]active|copy[.]storage|download[.]unavailable[|].*)[|]id='
     job_storage="$job_storage($(list_backup_storages | paste -s -d '|' -))\$"
@@ -6408,8 +6409,10 @@ list_cron_jobs() {
     [ -e /etc/pve/vzdump.cron ] || return 0
     # shellcheck disable=SC2016 # perl text
     run_query perl -ne '
-        my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
-        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
+        my ($minute, $hour, $days, $command, $words) =
+            m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
+        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n",
+            ++$jobs, $hour, $minute, $command !~ /#/;
         # What follows the command, such as a call of a monitoring URL, may be secret.
         ($words) = $words =~ /^((?:\047[^\047]*\047|(?!\s\d>)[^;&|<>])*)/;
         print "\t$1 $+\n" while $words =~ s/--(\S+) (?:\047([^\047]*)\047(?!\S)|(\S+))//;

@@ -18,10 +18,12 @@ awk_backup_failure={{ awk("jobs/backup_failure") }}
 check_backup_results() {
     if [ "$phase" != want ] || ! has_backup_subjects; then return 0; fi
     while read -r backup_record backup_job backup_fields; do
-        # shellcheck disable=SC2086 # split into words
         case $backup_record in
             missing) report_missing_backup_guest "$backup_job" "$backup_fields" ;;
-            job) check_backup_job "$backup_job" $backup_fields ;;
+            job)
+                # shellcheck disable=SC2086 # split into words
+                check_backup_job "$backup_job" $backup_fields
+                ;;
             storage) expect_backup_storage "$backup_job" "$backup_fields" ;;
             empty) add_closing_note {{ m("backup.no_guest", id=v("$backup_job")) }} ;;
             unsaved) add_closing_note {{ m("backup.no_job", count=v("$backup_job"), guests=v("$backup_fields")) }} ;;

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Whether this node's backup jobs can succeed, and their results, from the scheduler's state files and the task logs.
-# CHAPTER backup-results 8dda322354a5ba946e06ac493b8197e28fe493aedd84bf18e78cdfd05f32206b
+# CHAPTER backup-results f847db08ac98dcbf8431a52b2c60a0cffb1722e12c2774f2fa3ee4c24e0e39f1
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -273,10 +273,12 @@ END { print_failure() }
 check_backup_results() {
     if [ "$phase" != want ] || ! has_backup_subjects; then return 0; fi
     while read -r backup_record backup_job backup_fields; do
-        # shellcheck disable=SC2086 # split into words
         case $backup_record in
             missing) report_missing_backup_guest "$backup_job" "$backup_fields" ;;
-            job) check_backup_job "$backup_job" $backup_fields ;;
+            job)
+                # shellcheck disable=SC2086 # split into words
+                check_backup_job "$backup_job" $backup_fields
+                ;;
             storage) expect_backup_storage "$backup_job" "$backup_fields" ;;
             empty) add_closing_note "Backup job $backup_job selects no guest, and saves nothing." ;;
             unsaved) add_closing_note "Guests that no backup job saves: $backup_job ($backup_fields)." ;;

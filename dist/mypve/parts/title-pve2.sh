@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2409154c71a54a0877bc7aea41eda1068e2873d06ac04cea09c7794ed444d03f'
+digest='e048a2423da61ec6f936f4a8434df45ad472a9fa90b35bdb36aa3eca1eb72957'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -43,8 +43,10 @@ list_cron_jobs() {
     [ -e /etc/pve/vzdump.cron ] || return 0
     # shellcheck disable=SC2016 # perl text
     run_query perl -ne '
-        my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
-        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n", ++$jobs, $hour, $minute, $command !~ /#/;
+        my ($minute, $hour, $days, $command, $words) =
+            m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
+        printf "vzdump: %d\n\tstarttime %02d:%02d\n\tdow $days\n\tenabled %d\n",
+            ++$jobs, $hour, $minute, $command !~ /#/;
         # What follows the command, such as a call of a monitoring URL, may be secret.
         ($words) = $words =~ /^((?:\047[^\047]*\047|(?!\s\d>)[^;&|<>])*)/;
         print "\t$1 $+\n" while $words =~ s/--(\S+) (?:\047([^\047]*)\047(?!\S)|(\S+))//;

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5266814fb3ec841dfeb841d9a3b0a700dfae7ad09a3226db792a5431b12b5597'
+digest='f9c3bd88496aede04a592da905a9bfd397e829ce29ae2883d01d03b173a94fb2'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ac0cc3e3e269753321f410626d612608a1ab97cf19ee60b4628dcc91b0c5da4d'
+digest='2de4dfc5f735d4af589bae6e10a0bccec7c00b211f36f4caeffc3bf5fcd83a48'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

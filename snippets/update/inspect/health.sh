@@ -90,7 +90,8 @@ list_backup_storages() {
 require_no_new_failures() {
     failures=$(list_verify_failures | drop_expected_failures)
     # A job can fail because the node was away, and recovers only at its next run. Its storage may be a guest.
-    job_failure='[[:blank:]][a-z-]+: (backup[.](last_run|stalled|missing_guest)|storage[.][a-z]+_target|replication[.]last_runs)[|]'
+    job_failure='backup[.](last_run|stalled|missing_guest)|storage[.][a-z]+_target|replication[.]last_runs'
+    job_failure="[[:blank:]][a-z-]+: ($job_failure)[|]"
     # The steps that describe or use such a storage report it too.
     job_storage='[[:blank:]][a-z-]+: (storage[.]active|copy[.]storage|download[.]unavailable[|].*)[|]id='
     job_storage="$job_storage($(list_backup_storages | paste -s -d '|' -))\$"

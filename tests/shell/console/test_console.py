@@ -53,6 +53,7 @@ UNWRAPPED_MESSAGES = {
     "exclusive.plan_groups",
     "exclusive.plan_options",
     "files.binary",
+    "files.binary_template",
     "files.hidden_output",
     "files.original_content",
     "files.present_content",
