@@ -55,9 +55,10 @@ def find_network_code(script: str) -> set[str]:
     The output filter is left out: it only lists them as harmless to show. So is the undo of [sysctl], which every
     script has: it reads the network files, so that it leaves their settings alone. So does the guard of NIC names.
     The marks of plans only recognize such commands, and a join only lists the packet filter's rules.
+    Every script reads whether the node's address survives a reboot.
     The first node can always remove deleted SDN objects, after which Proxmox VE itself reloads the network.
     """
-    script = re.sub(r"(?ms)^# CHAPTER (?:sdn|shared-list_interfaces_errors) .*?^# -----", "", script)
+    script = re.sub(r"(?ms)^# CHAPTER (?:sdn|boot-address|shared-list_interfaces_errors) .*?^# -----", "", script)
     code = re.sub(r"(?ms)^awk_(?:secrets|plan_marks|bridge_filter)='$.*?^'$|^is_merged_file\(\) \{$.*?^\}$", "", script)
     code = re.sub(
         r"(?ms)^(?:\w*sysctl\w*|is_set_by_network|is_rename_configured|print_bridge_query)\(\) \{$.*?^\}|^undo_steps=.*?$|\bsysctl\.[a-z_]+\b|systemd-sysctl",
