@@ -21,6 +21,7 @@ _LEVEL_OF_STEP_RISK = {
     Risk.FIREWALL: "access",
     Risk.ROOT_LOGIN: "access",
     Risk.ACCOUNTS: "access",
+    Risk.SECRET_VERSION: "access",
     Risk.TRUSTED_CA: "access",
     Risk.REPOSITORY: "access",
     Risk.PACKAGES: "service",

@@ -43,6 +43,7 @@ file = [
     { path = "/etc/nut/upsd.users", content = "password = Vq7-harbour-Lk29\n" },
     { path = "/etc/site.conf", mode = "0600", content = "level = 3\n" },
     { path = "/etc/motd", content = "Welcome to {{ node.name }}\n" },
+    { path = "/etc/site.login", content = "{{ secret.login }}\n", template = false },
     { path = "/etc/default/smartmontools", lines = { "smartd_opts=" = "--interval=1800" } },
     { path = "/etc/cron.d/a.b", mode = "0664", owner = "backup", source = "jobs" },
     { path = "/etc/cron.d/late", content = "0 24 * * * root true\n" },
