@@ -38,6 +38,13 @@ from pvegen.shell.rendered_script import RenderedScript
 from pvegen.shell.snippets import list_snippet_files
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets import Targets, get_builtin_targets
+lazy from pvegen.comparison.deleted_keys import list_deleted_keys
+lazy from pvegen.comparison.dropped_report import format_dropped_objects_as_text
+lazy from pvegen.comparison.leftovers import list_dropped_entries
+lazy from pvegen.comparison.trace import format_settings_behind_lint_finding
+lazy from pvegen.runbook import render_runbook
+lazy from pvegen.shell.lint import LintError, lint_scripts
+lazy from pvegen.shell.site import find_misplaced_snippets, find_unused_snippets
 
 _format = partial(catalogue.format_message, "build")
 _make_error = partial(catalogue.make_user_error, "build")
@@ -114,9 +121,6 @@ def list_dropped_since_build(place: Path, view: View, targets: Targets) -> list[
     if not old_view:
         return []
 
-    from pvegen.comparison.deleted_keys import list_deleted_keys
-    from pvegen.comparison.leftovers import list_dropped_entries
-
     return [*list_dropped_entries(old_view, view, targets), *list_deleted_keys(old_view, view)]
 
 
@@ -127,8 +131,6 @@ def _validate_snippets_folder(snippets: Path) -> None:
     """
     if not snippets.is_dir():
         raise _make_error("no_snippets", path=snippets)
-    from pvegen.shell.site import find_misplaced_snippets, find_unused_snippets
-
     if faults := find_unused_snippets(snippets):
         listing = "\n".join(f"  {fault}" for fault in faults)
         raise _make_error("unused", path=snippets, files=VerbatimText(listing))
@@ -184,8 +186,6 @@ def _render_clusters(
 
 def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[dict[str, bytes], list[RenderedScript]]:
     """Renders the scripts and the runbook of one cluster in memory, and returns (the files, the node scripts)."""
-    from pvegen.runbook import render_runbook
-
     target = targets.load(view.description.cluster.target)
     scripts = plan_node_scripts(view, target)
     rendered = [renderer.render_script(script) for script in scripts]
@@ -257,8 +257,6 @@ def _compute_checksums(files: dict[str, bytes]) -> dict[str, str]:
 
 def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Path | None, targets: Targets) -> None:
     """Runs ShellCheck. Findings raise UserError if a custom snippet is involved, and InternalError otherwise."""
-    from pvegen.shell.lint import LintError, lint_scripts
-
     try:
         findings = lint_scripts(scripts)
     except LintError as error:
@@ -270,8 +268,6 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
     step_findings = [str(finding) for finding in findings if layout.get_stem(finding.snippet) == site_steps.SNIPPET]
     if step_findings:
         raise _make_error("step_findings", findings=VerbatimText("\n".join(dict.fromkeys(step_findings))))
-
-    from pvegen.comparison.trace import format_settings_behind_lint_finding
 
     lines = [str(finding) for finding in findings]
     for index, finding in enumerate(findings[:_MAX_TRACED_FINDINGS]):
@@ -288,6 +284,4 @@ def _print_build_summary(place: Path, view: View, dropped: list[DroppedObject], 
     print(_format("made" if len(view.nodes) > 1 else "made_local", path=place, count=len(view.nodes)), file=stream)
     print(_format("next"), file=stream)
     if dropped:
-        from pvegen.comparison.dropped_report import format_dropped_objects_as_text
-
         print("", format_dropped_objects_as_text(dropped), sep="\n", file=stream)

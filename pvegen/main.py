@@ -5,11 +5,15 @@ import os
 import sys
 from collections.abc import Iterable, Sequence
 from importlib import import_module
+lazy from glob import glob
 
 import click
+lazy from click.shell_completion import FishComplete, get_completion_class, shell_complete
 
 from pvegen import __version__
 from pvegen.messages import errors
+lazy from pvegen.commands.guesses import add_hint
+lazy from pvegen.messages import catalogue
 
 COMMANDS = {
     "init": ("init", "Create a description to start from."),
@@ -139,8 +143,6 @@ def run(arguments: Sequence[str]) -> int:
     except click.Abort:
         raise errors.abort_prompt() from None
     except (click.NoSuchCommand, click.NoSuchOption) as error:
-        from pvegen.commands.guesses import add_hint
-
         add_hint(error).show()
         return errors.EXIT_USAGE
     except click.ClickException as error:
@@ -150,10 +152,6 @@ def run(arguments: Sequence[str]) -> int:
 
 def _handle_shell_completion(instruction: str) -> int:
     """Prints the completion script or the completions that a shell requested, and returns the exit status."""
-    from click.shell_completion import FishComplete, get_completion_class, shell_complete
-
-    from pvegen.messages import catalogue
-
     # Click's template for fish would cut off a help text at its first comma.
     FishComplete.source_template = FishComplete.source_template.replace('split ","', 'split -m 1 ","')
     if get_completion_class(instruction.partition("_")[0]) is None:
@@ -167,9 +165,7 @@ def expand_windows_globs(arguments: Iterable[str]) -> list[str]:
     """Expands file name patterns in the arguments on Windows, whose shells leave that to the program."""
     if os.name != "nt":
         return list(arguments)
-    from glob import glob
-
-    return [name for argument in arguments for name in (sorted(glob(argument)) or [argument])]
+    return [*(sorted(glob(argument)) or [argument]) for argument in arguments]
 
 
 def main() -> None:

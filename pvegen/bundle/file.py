@@ -10,6 +10,7 @@ from pathlib import Path
 from pvegen.bundle import archive, make_bundle_error
 from pvegen.bundle.contents import Bundle, verify_bundle_contents
 from pvegen.bundle.iso import is_iso_image
+lazy from pvegen.bundle import iso
 
 
 def read_bundle_bytes(path: Path) -> bytes:
@@ -70,11 +71,6 @@ def _replace_file(path: Path, data: bytes, set_metadata: Callable[[str], None]) 
 
 def unpack_and_verify(path: Path, data: bytes) -> Bundle:
     """Unpacks a tar archive or ISO image in memory. Raises UserError unless it is an intact bundle."""
-    if is_iso_image(data):
-        from pvegen.bundle import iso
-
-        bundle = iso.unpack_iso(str(path), data)
-    else:
-        bundle = archive.unpack_tar(str(path), data)
+    bundle = iso.unpack_iso(str(path), data) if is_iso_image(data) else archive.unpack_tar(str(path), data)
     verify_bundle_contents(str(path), bundle)
     return bundle

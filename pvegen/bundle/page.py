@@ -106,7 +106,7 @@ def _describe_site(manifest: Manifest, names: Sequence[str], index: Mapping[str,
 
     target = targets.load(view.description.cluster.target)
     scripts = {script.node: script for script in plan_node_scripts(view, target)}
-    tasks = [task for name in names for task in list_node_tasks(scripts[name], scripts)]
+    tasks = [*list_node_tasks(scripts[name], scripts) for name in names]
     secrets = [
         secret
         for name in names

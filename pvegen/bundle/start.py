@@ -26,4 +26,4 @@ def list_packages_in_manifest(manifest: Manifest) -> list[str]:
     """Returns the packages that the description installs on any node."""
     description = manifest.stated or {}
     tables = [description, *description.get("node", ())]
-    return sorted({name for table in tables for name in table.get("packages", {}).get("install", ())})
+    return sorted({*table.get("packages", {}).get("install", ()) for table in tables})

@@ -12,6 +12,8 @@ from pvegen.commands.diagnostics import refuse_windows_device_names, report_diag
 from pvegen.commands.schema_file import refresh_schema_file
 from pvegen.describe import load as description
 from pvegen.targets import Targets
+lazy from pvegen.build import build_clusters
+lazy from pvegen.output.check import CheckOptions
 
 
 @click.command("build")
@@ -78,9 +80,6 @@ def build_descriptions(
     if not check:
         for result in loaded:
             refresh_schema_file(result.source, all_targets)
-
-    from pvegen.build import build_clusters
-    from pvegen.output.check import CheckOptions
 
     views = [result.view for result in loaded if result.view]
     return build_clusters(

@@ -12,6 +12,7 @@ from pvegen.describe.load import DEFAULT, LoadResult, load_descriptions
 from pvegen.messages import catalogue, errors
 from pvegen.messages.diagnostic import has_errors
 from pvegen.targets import Targets
+lazy from pvegen import error_report
 
 
 def load_description_or_exit(file: str, targets: Targets, *, strict: bool = False) -> View:
@@ -44,8 +45,6 @@ def report_diagnostics(
 
     With `always`, a report is written even if there are no diagnostics.
     """
-    from pvegen import error_report
-
     checked = [(result.source, result.diagnostics) for result in loaded]
     if always or any(diagnostics for _, diagnostics in checked):
         stream.write(

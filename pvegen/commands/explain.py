@@ -8,14 +8,13 @@ from pvegen.commands import options
 from pvegen.messages import catalogue, errors
 from pvegen.messages.catalogue import Catalogue, Entry
 from pvegen.messages.diagnostic import is_warning
+lazy from pvegen.commands.explain_key import explain_key, list_key_names
 
 _CODE = re.compile(r"(?:PVE.*|\d*)", re.IGNORECASE)
 
 
 def _list_explain_topics(_: click.Context) -> list[tuple[str, str]]:
     """Returns all cluster description keys and error codes, for shell completion of `pvegen explain`."""
-    from pvegen.commands.explain_key import list_key_names
-
     texts = catalogue.load_catalogue()
     return [
         *((name, "") for name in list_key_names()),
@@ -44,8 +43,6 @@ def explain_topic(name: str | None) -> int:
         return 0
 
     if not _CODE.fullmatch(name):
-        from pvegen.commands.explain_key import explain_key
-
         return explain_key(name)
 
     code = name.upper()

@@ -25,8 +25,8 @@ def show_fleet(
 
     Each cluster that is built in the folder `output` must have a report.
     """
-    receipts = [receipt for given in inputs for receipt in given.receipts]
-    complaints = [complaint for given in inputs for complaint in given.complaints]
+    receipts = [*given.receipts for given in inputs]
+    complaints = [*given.complaints for given in inputs]
     for checksum in checksums:
         complaints += check_user_entered_checksum(checksum, receipts)
 

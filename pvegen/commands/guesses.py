@@ -6,6 +6,7 @@ from pathlib import Path
 import click
 
 from pvegen.messages import catalogue
+lazy from pvegen.describe.load import DEFAULT, load_unchecked_description
 
 _format = partial(catalogue.format_message, "call")
 _UNDO_COMMANDS = ("undo", "revert", "rollback")
@@ -45,8 +46,6 @@ def _choose_hint(error: click.NoSuchCommand | click.NoSuchOption) -> str | None:
 
 def refuse_node_as_file(argument: str) -> None:
     """Raises UserError if a command's FILE does not exist, and cluster.toml has a node of that name."""
-    from pvegen.describe.load import DEFAULT, load_unchecked_description
-
     if argument in ("-", DEFAULT) or Path(argument).exists():
         return
     view = load_unchecked_description(Path(DEFAULT))

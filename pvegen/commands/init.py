@@ -20,6 +20,7 @@ from pvegen.describe.writing.starter import (
 )
 from pvegen.messages import catalogue, errors
 from pvegen.targets import Targets
+lazy from pvegen.commands.diagnostics import report_diagnostics
 
 _ATTRIBUTES = ["dist/** text eol=lf"]
 _IGNORED_FILES = (
@@ -137,8 +138,6 @@ def _report_warnings_once(loaded: LoadResult) -> list[str]:
 
 def _report_invalid_init_settings(loaded: LoadResult) -> int:
     """Reports why the values given to `pvegen init` would produce an invalid cluster description."""
-    from pvegen.commands.diagnostics import report_diagnostics
-
     errors.print_error(catalogue.load_catalogue().get_message_section("init")["wrong"])
     return report_diagnostics([loaded], "text", strict=False, stream=sys.stderr)
 

@@ -3,14 +3,14 @@
 import re
 from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
+lazy from click.shell_completion import CompletionItem
 
 from pvegen.error_report import FORMATS
-
-if TYPE_CHECKING:
-    from click.shell_completion import CompletionItem
+lazy from pvegen.shell.site import require_current_version
+lazy from pvegen.targets import get_builtin_targets
 
 
 class PathType(click.ParamType[Any]):
@@ -32,8 +32,6 @@ class PathType(click.ParamType[Any]):
 
     def shell_complete(self, ctx: click.Context, param: click.Parameter, incomplete: str) -> list[CompletionItem]:
         """Asks the shell to use its own file or folder completion."""
-        from click.shell_completion import CompletionItem
-
         return [CompletionItem(incomplete, type=self._kind)]
 
 
@@ -55,8 +53,6 @@ class CompletedName(click.ParamType[Any]):
 
     def shell_complete(self, ctx: click.Context, param: click.Parameter, incomplete: str) -> list[CompletionItem]:
         """Returns the candidates that start with the typed text, ignoring case."""
-        from click.shell_completion import CompletionItem
-
         return [
             CompletionItem(name, help=text)
             for name, text in self._list_candidates(ctx)
@@ -66,8 +62,6 @@ class CompletedName(click.ParamType[Any]):
 
 def _list_target_names(_: click.Context) -> Iterable[tuple[str, str]]:
     """Returns the name and title of each supported OS and Proxmox VE version, for shell completion."""
-    from pvegen.targets import get_builtin_targets
-
     targets = get_builtin_targets()
     return [(name, targets.load(name).title) for name in targets.list_names()]
 
@@ -75,8 +69,6 @@ def _list_target_names(_: click.Context) -> Iterable[tuple[str, str]]:
 def _check_snippets_version(context: click.Context, _: click.Parameter, folder: Path | None) -> Path | None:
     """Refuses custom snippets that were copied from another pvegen version."""
     if folder is not None and not context.resilient_parsing:
-        from pvegen.shell.site import require_current_version
-
         require_current_version(folder)
     return folder
 

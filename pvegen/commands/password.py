@@ -1,6 +1,7 @@
 """Reads a password from the terminal or from standard input."""
 
 import sys
+lazy import getpass
 
 from pvegen.messages import errors
 from pvegen.messages.catalogue import make_user_error
@@ -13,8 +14,6 @@ def prompt_password(question: str) -> str:
     """
     if sys.stdin is None:
         return ""
-    import getpass
-
     try:
         if sys.stdin.isatty():
             return getpass.getpass(question)

@@ -20,6 +20,8 @@ from pvegen.node_output.plans.reports import format_plans_as_json, format_plans_
 from pvegen.node_output.plans.summary import summarize_plans
 from pvegen.node_output.receipts.summary import Build
 from pvegen.output.previous import read_previous_build
+lazy from pvegen.commands.workflow.planning import save_new_plans
+lazy from pvegen.commands.workflow.request import Request
 
 
 @click.command("plan")
@@ -68,10 +70,6 @@ def command(paths: tuple[Path, ...], built: Path | None, form: str, **given: Any
 
 
 def _plan_description(file: str, plan_folder: Path | None, **given: Any) -> int:
-    # Showing saved plans does not need these modules, which take long to import.
-    from pvegen.commands.workflow.planning import save_new_plans
-    from pvegen.commands.workflow.request import Request
-
     return build_and_run(
         Request(file, **given),
         lambda deployment: save_new_plans(deployment, plan_folder or Path("plans", deployment.cluster.name)),

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pvegen import __version__
 from pvegen.comparison.stale_build import find_edited_description
@@ -13,9 +13,7 @@ from pvegen.node_output.receipts.history import PastBuild, find_build_in_history
 from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, load_receipt, parse_receipt
 from pvegen.node_output.receipts.summary import Build, Remark, Summary, summarize_receipts
 from pvegen.node_output.report_age import list_outdated_receipts
-
-if TYPE_CHECKING:
-    from pvegen.node_output.receipts.rebuilt_history import RebuiltHistory
+lazy from pvegen.node_output.receipts.rebuilt_history import RebuiltHistory
 
 
 class Input(NamedTuple):
@@ -93,8 +91,6 @@ class _PastBuildFinder:
         found = find_build_in_history(self._folder, receipt.node, receipt.script, self._build.digests[receipt.node])
         if found or receipt.pvegen != __version__:
             return found
-
-        from pvegen.node_output.receipts.rebuilt_history import RebuiltHistory  # it loads slowly
 
         self._rebuilt = self._rebuilt or RebuiltHistory(self._folder)
         return self._rebuilt.find_commit_that_builds(receipt.node, receipt.script)

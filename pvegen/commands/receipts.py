@@ -89,8 +89,8 @@ def show_receipts(
         if given.error and not clusters:
             raise given.error
     build = builds.load_build(built) if built else None
-    receipts, of_other_clusters = _select_cluster([one for given in inputs for one in given.receipts], build)
-    complaints = [complaint for given in inputs for complaint in given.complaints] + of_other_clusters
+    receipts, of_other_clusters = _select_cluster([*given.receipts for given in inputs], build)
+    complaints = [*given.complaints for given in inputs] + of_other_clusters
     if receipts:
         for checksum in (*checksums, *seen):
             complaints += check_user_entered_checksum(checksum, receipts)

@@ -126,7 +126,7 @@ def _find_prompted_secrets(manifest: Manifest) -> set[str] | None:
         return None
     target = targets.load(view.description.cluster.target)
     scripts = [plan_node_script_by_index(view, target, node.index) for node in view.nodes]
-    return {name for script in scripts for name in list_prompted_secrets(script)}
+    return {*list_prompted_secrets(script) for script in scripts}
 
 
 def _read_folder(folder: Path | None, cluster: str, needed: Sequence[NeededSecret]) -> dict[str, bytes]:

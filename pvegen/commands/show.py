@@ -9,6 +9,7 @@ from pvegen.commands import options
 from pvegen.commands.diagnostics import load_description_or_exit
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.targets import Targets
+lazy from pvegen.describe.writing import commented_toml
 
 
 @click.command("show")
@@ -27,7 +28,5 @@ def print_expanded_description(file: str, *, targets: str | None, form: str) -> 
     if form == "json":
         print(json.dumps(expanded.data, indent=2))
         return 0
-    from pvegen.describe.writing import commented_toml
-
     print(commented_toml.dump_commented_toml(expanded.data, expanded.notes), end="")
     return 0

@@ -26,6 +26,7 @@ from pvegen.output.folder import read_built_file
 from pvegen.shell.render import Renderer
 from pvegen.targets import Targets
 from pvegen.targets.facts import Fact, format_os_property_value, parse_facts
+lazy from pvegen import __version__
 
 _format = partial(catalogue.format_message, "review")
 # Extracts the step name from a line of a script's TAP output, such as "time" from "not ok 3 - time".
@@ -112,8 +113,6 @@ def _require_script_matches_description(
     tracer: Tracer, folder: built_folder.BuiltFolder, path: Path, source: Source
 ) -> None:
     """Raises UserError unless the description produces exactly this script, because the trace would be wrong."""
-    from pvegen import __version__
-
     try:
         same = read_built_file(path) == tracer.script.text.encode()
     except FileNotFoundError as error:

@@ -21,7 +21,7 @@ def find_changed_steps(old: dict[str, Script], new: dict[str, Script]) -> list[C
 
     Nodes that exist on only one side are skipped.
     """
-    return [step for name in new if name in old for step in _find_node_step_changes(old[name], new[name])]
+    return [*_find_node_step_changes(old[name], new[name]) for name in new if name in old]
 
 
 def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:

@@ -39,7 +39,7 @@ def _list_lost_entries(old: View, new: View, node: NodeView) -> list[DroppedObje
 
 def _list_entries(view: View, node: NodeView) -> Iterator[DroppedObject]:
     """Yield all entries of a node, as they would be reported if they were dropped."""
-    deletions = [deletion for table in view.tables for deletion in table.OUTLINE.deletions]
+    deletions = [*table.OUTLINE.deletions for table in view.tables]
     for deletion in deletions:
         if fate := HOST_ENTRY_FATES.get(deletion.fate):
             for identifier, label in list_node_entries(deletion, view.description, node.node):

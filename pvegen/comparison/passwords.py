@@ -26,7 +26,7 @@ def mask_baseline(before: Baseline, now: View) -> Baseline:
     masks: dict[Text, _Mask] = {}
     for text, _ in find_texts_with_passwords(description, harmless):
         masks[text] = partial(_mask_passwords_of, text=text, harmless=harmless)
-    secret_paths = {path for rules in list_diff_rules() for path in rules.list_secrets(description, now.description)}
+    secret_paths = {*rules.list_secrets(description, now.description) for rules in list_diff_rules()}
     for text in list_texts(description):
         if text.path in secret_paths:
             masks[text] = _mask_completely

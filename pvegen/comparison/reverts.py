@@ -122,7 +122,7 @@ def list_description_files(path: Path, view: View) -> list[str]:
 def list_submodules(path: Path, view: View) -> list[str]:
     """Returns the submodules with files of a description, relative to its folder."""
     root = path.parent.resolve()
-    folders = {folder for name in list_description_files(path, view) for folder in (root / name).resolve().parents}
+    folders = {*(root / name).resolve().parents for name in list_description_files(path, view)}
     inner = [folder for folder in folders if root in folder.parents and (folder / ".git").exists()]
     return sorted(folder.relative_to(root).as_posix() for folder in inner)
 

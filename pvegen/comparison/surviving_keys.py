@@ -47,4 +47,4 @@ def find_surviving_keys(old: View, new: View) -> list[SurvivingKey]:
 def _list_uses(view: View, node: str) -> list[KeyUse]:
     if view.node(node) is None:
         return []
-    return [use for rules in list_diff_rules() for use in rules.list_key_uses(view.description, node)]
+    return [*rules.list_key_uses(view.description, node) for rules in list_diff_rules()]

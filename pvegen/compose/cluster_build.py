@@ -6,6 +6,7 @@ import json
 from pvegen.compose.table_steps import plan_stage
 from pvegen.describe.derivation.views import View
 from pvegen.targets import Target
+lazy from pvegen.tables.exclusive.plan import plan_basic_rules
 
 _ID_LENGTH = 16
 
@@ -34,6 +35,4 @@ def compute_cluster_build(view: View, target: Target) -> str:
 def _plan_exclusive_values(view: View) -> object:
     if not view.description.exclusive.object_tables:
         return {}
-    from pvegen.tables.exclusive.plan import plan_basic_rules
-
     return plan_basic_rules(view)

@@ -5,6 +5,9 @@ from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.targets import Target
+lazy from pvegen import openpgp
+lazy from pvegen.tables.packages.mirror_keys import allows_installation
+lazy from pvegen.tables.packages.plan import plan_installation_repositories, plan_mirror_keys
 
 INSTALL = "install_pve.sh"
 
@@ -14,10 +17,6 @@ def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, 
     key = view.description.packages.proxmox_key
     if key is None:
         return {}
-    from pvegen import openpgp
-    from pvegen.tables.packages.mirror_keys import allows_installation
-    from pvegen.tables.packages.plan import plan_installation_repositories, plan_mirror_keys
-
     if not allows_installation(view.description.packages, target):
         return {}
     firewall = view.description.firewall
@@ -60,4 +59,4 @@ def _list_nics_below(node: NodeView, name: str) -> list[str]:
         return []
     if interface.kind == "nic":
         return [name]
-    return [nic for lower in interface.lowers for nic in _list_nics_below(node, lower)]
+    return [*_list_nics_below(node, lower) for lower in interface.lowers]

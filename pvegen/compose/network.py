@@ -24,7 +24,7 @@ def list_underlying_nics(node: NodeView, name: str) -> list[str]:
     interface = node.interface(name)
     if interface is None or interface.kind == "nic":
         return [name]
-    return [nic for lower in interface.lowers for nic in list_underlying_nics(node, lower)]
+    return [*list_underlying_nics(node, lower) for lower in interface.lowers]
 
 
 def replace_step_macs_with_nic_placeholders(node: NodeView, step: Step) -> Step:
@@ -172,7 +172,7 @@ def _plan_etcnet_values(view: View, target: Target, node: NodeView) -> dict[str,
 
 
 def _plan_ifupdown_values(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    features = {feature for interface in node.interfaces for feature in _list_required_ifupdown_features(interface)}
+    features = {*_list_required_ifupdown_features(interface) for interface in node.interfaces}
     return {
         "described": "\n".join(network.render_interfaces_file(view, node, whole=False)) + "\n",
         # The preconditions of classic ifupdown are checked only on targets that may lack ifupdown2.

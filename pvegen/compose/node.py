@@ -18,6 +18,7 @@ from pvegen.pve.removal import UNDO_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind
 from pvegen.script import Step
 from pvegen.targets import Target
+lazy from pvegen.tables.files.time_sources import format_chrony_files, list_chrony_directives
 
 EPOCH = date(1970, 1, 1)
 # If chrony serves its own clock (the directive "local"), the kernel never sets the hardware clock, so chronyd must.
@@ -104,16 +105,12 @@ def _has_external_source(view: View) -> bool:
 def _list_described_directives(view: View, node: NodeView) -> list[list[str]]:
     if not view.description.file:
         return []
-    from pvegen.tables.files.time_sources import list_chrony_directives
-
     return list_chrony_directives(view, node)
 
 
 def _format_chrony_files(view: View, node: NodeView) -> str:
     if not (view.description.time.disable_other_servers and view.description.file):
         return ""
-    from pvegen.tables.files.time_sources import format_chrony_files
-
     return format_chrony_files(view, node)
 
 
@@ -163,7 +160,7 @@ def plan_pve_manager_step(view: View, target: Target, node: NodeView) -> Step:
 
 def plan_health_step(view: View, target: Target, node: NodeView) -> Step:
     own_pools = [f"{kind}/{pool.name}" for kind in ("zfs", "lvmthin") for pool in getattr(node.node, kind)]
-    mount_points = {path for other in view.nodes for path in other.node.pool_mount_points}
+    mount_points = {*other.node.pool_mount_points for other in view.nodes}
     other_mount_points = mount_points - node.node.pool_mount_points
     values = {
         "own_pools": " ".join(own_pools),

@@ -18,8 +18,8 @@ from pvegen.targets import Target
 
 def plan_stage(stage: Stage, view: View, target: Target, node: NodeView) -> list[Step]:
     """Return a node's steps of one stage."""
-    planners = [planner for table in view.tables for planner in _list_planners(stage, table)]
-    return [step for planner in planners for step in planner.plan(view, target, node)]
+    planners = [*_list_planners(stage, table) for table in view.tables]
+    return [*planner.plan(view, target, node) for planner in planners]
 
 
 def plan_stage_with_site_steps(stage: Stage, view: View, target: Target, node: NodeView) -> list[Step]:

@@ -8,7 +8,7 @@ import os
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.parsing.reader import Read, UnreadableDescription, parse_description_bytes, read_description_file
@@ -16,10 +16,10 @@ from pvegen.describe.parsing.source_folder import DiskFolder
 from pvegen.document.source import MergedSource, Source
 from pvegen.messages.diagnostic import Diagnostic, has_errors
 from pvegen.targets import Targets
-
-if TYPE_CHECKING:
-    from pvegen.describe.parsing.converter import SourceReader
-    from pvegen.describe.parsing.recovery import RecoveryResult
+lazy from pvegen.describe.checks.runner import run_description_checks
+lazy from pvegen.describe.parsing.converter import SourceReader, convert_to_description
+lazy from pvegen.describe.parsing.includes import merge_included_files
+lazy from pvegen.describe.parsing.recovery import RecoveryResult, recover_missing_headers
 
 DEFAULT = "cluster.toml"
 MOST_NODES = 500
@@ -62,8 +62,6 @@ def load_description(
 
 def load_unchecked_description(path: Path) -> View | None:
     """Read a description's values without the checks, which need its target. Return None if they cannot be read."""
-    from pvegen.describe.parsing.converter import convert_to_description
-
     read_source = DiskFolder(path.parent).read_file
     try:
         source, data, diagnostics = _add_included_files(read_description_file(os.fspath(path)), read_source)
@@ -106,8 +104,6 @@ def _add_included_files(main: Read, read_source: SourceReader) -> Read:
     _, data, _ = main
     if "include" not in data:
         return main
-    from pvegen.describe.parsing.includes import merge_included_files
-
     return merge_included_files(main, read_source)
 
 
@@ -154,8 +150,6 @@ def _check_description(read: Read, targets: Targets | None, read_source: SourceR
 
 def _recover_missing_headers(source: Source, diagnostics: list[Diagnostic]) -> RecoveryResult | None:
     """Parse a description again after inserting forgotten table headers. Return None if none is missing."""
-    from pvegen.describe.parsing.recovery import recover_missing_headers
-
     if isinstance(source, MergedSource):
         return None
     if any(diagnostic.error_name == "missing_header" for diagnostic in diagnostics):
@@ -171,9 +165,6 @@ def validate_description(
 
     Return the cluster's derived settings (even if there are errors), and all errors and warnings.
     """
-    from pvegen.describe.checks.runner import run_description_checks
-    from pvegen.describe.parsing.converter import convert_to_description
-
     converted = convert_to_description(source, data, targets, read_source)
     view = derive_cluster_settings(converted.description)
     findings = run_description_checks(view, source, converted.invalid_paths, targets, written=data)

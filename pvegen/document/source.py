@@ -4,6 +4,8 @@ from collections.abc import Mapping, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
+lazy from pvegen.document import positions
+
 Path = tuple[str | int, ...]
 """The keys and array indexes that lead to a value, such as ("node", 0, "name")."""
 
@@ -120,9 +122,6 @@ class Source:
 
     @cached_property
     def _positions(self) -> dict[Path, tuple[tuple[int, int, int, int], tuple[int, int, int, int]]]:
-        # Import the second parser lazily: positions are needed only to report an error.
-        from pvegen.document import positions
-
         return positions.index_key_positions(self._parsed or "")
 
     def _convert_span_to_place(self, span: tuple[int, int, int, int]) -> Place:

@@ -4,8 +4,11 @@ import os
 from collections.abc import Iterable
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, NamedTuple, TextIO
+lazy import ctypes
 
 from pvegen.document.source import Place, Source
+lazy from pvegen.error_report.credentials import hide_credentials, locate_passwords
+lazy from pvegen.messages import catalogue
 
 if TYPE_CHECKING:
     from pvegen.messages.catalogue import Catalogue
@@ -57,8 +60,6 @@ def render_report(
     colour: bool = False,
 ) -> str:
     """Formats the errors and warnings of several files as one report. `form` is the output format, such as "json"."""
-    from pvegen.messages import catalogue
-
     texts = catalogue.load_catalogue()
     sources: list[Source] = []
     by_file: dict[str, list[Diagnostic]] = {}
@@ -71,7 +72,7 @@ def render_report(
         for diagnostic in diagnostics:
             by_file.setdefault(diagnostic.source.name, []).append(diagnostic)
 
-    findings = [finding for diagnostics in by_file.values() for finding in collect_findings(texts, diagnostics)]
+    findings = [*collect_findings(texts, diagnostics) for diagnostics in by_file.values()]
     module = import_module(f"pvegen.error_report.{form}")
     rendered: str = module.render(Report(findings, sources, strict, colour), texts)
     return rendered
@@ -81,8 +82,6 @@ def collect_findings(texts: Catalogue, diagnostics: list[Diagnostic]) -> list[Fi
     """Formats the diagnostics of one file, removes duplicates, and sorts them by position."""
     if not diagnostics:
         return []
-    from pvegen.error_report.credentials import hide_credentials, locate_passwords
-
     password_starts = locate_passwords(diagnostics)
     findings: dict[tuple[Place, str, str], Finding] = {}
     for original in diagnostics:
@@ -116,8 +115,6 @@ def supports_colour(stream: TextIO) -> bool:
 
 def _enable_windows_colours(stream: TextIO) -> bool:
     """Enables ANSI colour codes on a Windows console, and returns whether that succeeded."""
-    import ctypes
-
     try:
         system: Any = ctypes.WinDLL("kernel32")  # type: ignore[attr-defined]
         handle = ctypes.c_void_p(import_module("msvcrt").get_osfhandle(stream.fileno()))

@@ -106,7 +106,7 @@ def _mask_line(line: str, is_webhook_value: bool) -> tuple[str, list[str]]:
     patterns = [_URL_LOGIN, _URL_QUERY, _MOUNT_PASSWORD, _build_secret_key_pattern()]
     if is_webhook_value:
         patterns.append(_LIST_ITEM_ON_OWN_LINE)
-    matches = [match for pattern in patterns for match in re.finditer(pattern, line)]
+    matches = [*re.finditer(pattern, line) for pattern in patterns]
     for match in matches:
         start, end = match.span("credential")
         line = line[:start] + "*" * (end - start) + line[end:]

@@ -168,13 +168,13 @@ def _find_contents(
 
     # The last updates of the old release may bring the keys for the new one.
     upgrading = [route for route in routes if route.old]
-    copied = download_indexes([repository for route in upgrading for repository in route.old])
+    copied = download_indexes([*route.old for route in upgrading])
     for route in upgrading:
         name = route.node.name
         with _report_stage("resolving_first", name):
             states[name] = contents.add_first_stage(name, states[name], _select_copies(route.old, copied))
 
-    copied |= download_indexes([repository for route in routes for repository in route.new])
+    copied |= download_indexes([*route.new for route in routes])
     for route in routes:
         name = route.node.name
         with _report_stage("resolving", name):

@@ -38,7 +38,7 @@ def write_medium(
     print(medium_message("size", count=len(packages), size=_format_size(sum(sizes.values())), rest=rest))
 
     markers = {release / MARKER: format_marker(release, cluster, sizes) for release in releases}
-    present = {path for release in releases for path in list_own_files(release)}
+    present = {*list_own_files(release) for release in releases}
     _require_space(medium, sizes | {path: len(data) for path, data in markers.items()}, present)
 
     kept = {medium / package.path for package in set(packages) - set(missing)}

@@ -117,7 +117,7 @@ def _select_debian_suites_and_components(
     components = target.packages["components"].split()
     for table in tables:
         components += table.components
-    in_use = {name for node in nodes for name in node.components}
+    in_use = {*node.components for node in nodes}
     components += [name for name in _DEBIAN_COMPONENTS if name in in_use]
     precedes_upgrade = target.name != view.description.cluster.target
     if precedes_upgrade and suite == "bookworm":
@@ -209,7 +209,7 @@ def _select_ceph_repository(
 
 def _uses_ceph(view: View, nodes: Sequence[NodeData]) -> bool:
     stated = view.description.packages
-    described = {name for node in view.nodes for name in list_described_packages(view, node)[0]}
+    described = {*list_described_packages(view, node)[0] for node in view.nodes}
     is_described = stated.ceph or stated.ceph_release or described & {"ceph", "ceph-base", "ceph-mon", "ceph-osd"}
     return bool(is_described) or any(node.state.get_version("ceph-base") for node in nodes)
 
@@ -228,7 +228,7 @@ def _select_ceph_release(view: View, target: Target, nodes: Sequence[NodeData]) 
             raise medium_error("no_ceph", number=running, suite=target.packages["suite"], known=", ".join(offered))
         return matching[0]
 
-    enabled = {name for node in nodes for name in node.ceph_repositories}
+    enabled = {*node.ceph_repositories for node in nodes}
     stated = view.description.packages
     in_url = re.findall(r"/ceph-([a-z]+)", stated.ceph.at) if stated.ceph else []
     for candidates in (in_url, [stated.ceph_release], enabled):

@@ -21,6 +21,7 @@ import os
 from collections.abc import Sequence
 from functools import cache
 from typing import Any, NamedTuple
+lazy import gettext
 
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm, LineReference, VerbatimText
 from pvegen.messages.errors import UserError
@@ -31,6 +32,7 @@ from pvegen.messages.files import (
     read_message_files,
     read_table_messages,
 )
+lazy from pvegen.support.spelling import find_closest_match
 
 _MAX_VALUE_LENGTH = 120
 
@@ -79,8 +81,6 @@ class Catalogue:
 
     def format_count(self, name: str, number: int) -> str:
         """Formats a number with the correct singular or plural noun, such as "3 errors"."""
-        import gettext
-
         report = self.get_message_section("report")
         choose_plural_form = gettext.c2py(report["plural"])
         template = report[name][choose_plural_form(number)]
@@ -148,8 +148,6 @@ def _escape_message_value(value: object) -> str:
 
 def format_suggestion(word: str, known: Sequence[str], likeness: float = 0.6) -> str:
     """Returns " Did you mean X?" for the known word that is closest to an unknown one, or "" if none is close."""
-    from pvegen.support.spelling import find_closest_match
-
     near = find_closest_match(word, known, likeness)
     return format_message("call", "hint", nearest=near) if near else ""
 

@@ -8,6 +8,8 @@ import errno
 import os
 import sys
 from collections.abc import Callable, Sequence
+lazy import platform
+lazy import traceback
 
 from pvegen import __version__
 
@@ -93,9 +95,6 @@ def _discard_pending_output(code: int) -> int:
 
 def _format_bug_report(error: Exception) -> str:
     """Formats an unexpected exception as a bug report that the user can paste."""
-    import platform
-    import traceback
-
     trace = "".join(traceback.format_exception(error)).rstrip()
     return "\n".join(
         [

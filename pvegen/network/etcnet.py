@@ -6,15 +6,12 @@ An interface's lowers are its ports, or the parent of a VLAN. With `keep`, it ke
 """
 
 import re
-from typing import TYPE_CHECKING
 
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, list_forwarding_sysctls
 from pvegen.network.common import list_masquerade_rules
-
-if TYPE_CHECKING:
-    from pvegen.describe.model.network import Network
-    from pvegen.targets import sections
+lazy from pvegen.describe.model.network import Network
+lazy from pvegen.targets import sections
 
 # The kernel's numbers for the bonding modes (Documentation/networking/bonding).
 BOND_MODES = {

@@ -19,7 +19,7 @@ def render_interfaces_file(view: View, node: NodeView, *, whole: bool = True) ->
     of ports are left out.
     """
     lines: list[str] = []
-    lowers = {lower for interface in node.interfaces for lower in interface.lowers}
+    lowers = {*interface.lowers for interface in node.interfaces}
     for interface in node.interfaces:
         stanza = _render_stanza(view, node, interface, interface.name in lowers)
         if whole or len(stanza) > 1:
@@ -45,7 +45,7 @@ def render_legacy_interfaces_file(view: View, node: NodeView) -> list[str]:
     """
     lines = ["auto lo", "iface lo inet loopback", "", *render_interfaces_file(view, node)]
     lines = [line.partition(" # ")[0].replace(" inet keep", " inet manual") for line in lines]
-    return [old for line in lines if "post-up " not in line for old in convert_to_legacy_syntax(line)]
+    return [*convert_to_legacy_syntax(line) for line in lines if "post-up " not in line]
 
 
 def convert_to_legacy_syntax(line: str) -> list[str]:

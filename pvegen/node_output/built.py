@@ -16,6 +16,7 @@ from pvegen.output.collapsed import VERSION, commits_only_visible_files
 from pvegen.output.manifest import MANIFEST, Manifest, Script
 from pvegen.output.parts import PARTS
 from pvegen.support.textfile import normalize_text_bytes
+lazy from pvegen.comparison.rebuild import Rebuilder
 
 _DIGEST = re.compile(rb"#!/bin/sh\ndigest='?(?P<digest>[0-9a-f]{64})'?\n")
 
@@ -44,8 +45,6 @@ def load_build(folder: Path) -> Build:
 
 
 def _compute_digests(folder: Path, manifest: Manifest) -> dict[str, str]:
-    from pvegen.comparison.rebuild import Rebuilder  # it loads slowly
-
     nodes = [script.node for script in manifest.scripts]
     digests = Rebuilder().compute_digests(manifest, _read_part(folder / VERSION), nodes)
     if list(digests) != nodes:

@@ -14,6 +14,7 @@ import shutil
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
+lazy import ctypes
 
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
@@ -164,8 +165,6 @@ def _restore_old_folder(target: Path, old: Path, staging: Path) -> None:
 
 def _swap_atomically(first: Path, second: Path) -> bool:
     """Swaps two folders in one step. Returns False if the system does not support that."""
-    import ctypes
-
     try:
         rename = ctypes.CDLL(None, use_errno=True).renameat2
     except AttributeError, OSError, TypeError:  # Windows raises TypeError

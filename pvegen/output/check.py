@@ -41,7 +41,7 @@ def check_folders(place: Path, folders: list[Folder], options: CheckOptions, str
         output.reject_files_not_from_build(place, folders)
         stale_files = list(staleness.find_stale_files(place, folders))
         other_clusters = ownership.find_other_cluster_folders(place, folders)
-        edited = [path for other in other_clusters for path in ownership.find_edited_files(Path(other))]
+        edited = [*ownership.find_edited_files(Path(other)) for other in other_clusters]
 
     differences = [stale for stale in stale_files if not stale.is_local]
     for stale in differences:

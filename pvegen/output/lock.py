@@ -11,6 +11,8 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
+lazy import filelock
+
 from pvegen.support.cache import find_cache_folder
 
 PREFIX = ".pvegen-"
@@ -23,8 +25,6 @@ LIMIT = 60.0
 @contextlib.contextmanager
 def lock_folder(folder: Path) -> Iterator[None]:
     """Locks a folder for the duration of a `with` block. Raises BlockingIOError if the wait times out."""
-    import filelock  # loads slowly
-
     locks = find_cache_folder("locks")
     name = hashlib.sha256(os.fsencode(os.path.realpath(folder))).hexdigest()
     with contextlib.ExitStack() as held:

@@ -13,7 +13,10 @@ import re
 import shlex
 import tomllib
 from collections.abc import Callable, Collection, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
+lazy import json
+
+lazy import tomli_w
 
 from pvegen import __version__
 from pvegen.describe.model.source_file import SourceFile
@@ -21,9 +24,7 @@ from pvegen.messages.catalogue import make_user_error
 from pvegen.output.manifest_texts import join_texts, split_texts
 from pvegen.output.parts import PARTS
 from pvegen.support.conflicts import list_conflict_sides
-
-if TYPE_CHECKING:
-    from pvegen.describe.derivation.views import View
+lazy from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 
 MANIFEST = "manifest.toml"
 COMPLETE_MANIFEST = f"{PARTS}/{MANIFEST}"
@@ -126,9 +127,6 @@ def render_manifest(
     `digests` maps every built file, also the runbook's, to its checksum. Without it, the text has no checksums.
     `optional` has further fields of `Manifest`, of which the empty ones are left out.
     """
-    import tomli_w
-
-    from pvegen.describe.derivation.views import sort_nodes_in_run_order
 
     def format_checksum(name: str) -> dict[str, str]:
         return {"sha256": digests[name]} if digests else {}
@@ -158,8 +156,6 @@ def render_manifest(
 
 def hash_description(view: View, *, ignore_line_order: bool = False) -> str:
     """Returns the SHA-256 of a description's values and source files, ignoring comments, key order and formatting."""
-    import json
-
     data = convert_to_plain_data(view.description, dict if ignore_line_order else _protect_order)
     text = json.dumps(data, sort_keys=True, separators=(",", ":"), ensure_ascii=False)
     return hashlib.sha256(text.encode()).hexdigest()

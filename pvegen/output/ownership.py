@@ -142,4 +142,4 @@ def _is_generated_git_file(path: Path) -> bool:
 
 def _list_files_in_previous_manifest(place: Path) -> set[str]:
     """Returns the files that the previous build created, according to its manifest."""
-    return {name for text in read_manifest_texts(place) for name in list_built_files(text)}
+    return {*list_built_files(text) for text in read_manifest_texts(place)}

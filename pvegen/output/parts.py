@@ -11,10 +11,11 @@ independent changes of the node file merge. All other parts are shared.
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from pvegen.shell.rendered_script import RenderedScript
+lazy from pvegen.shell.index import format_index
+lazy from pvegen.shell.layout import is_changing
+lazy from pvegen.shell.rendered_script import RenderedScript
+lazy from pvegen.shell.runtime import END
 
 PARTS = "parts"
 GITATTRIBUTES = ".gitattributes"
@@ -42,10 +43,6 @@ def split_scripts_into_part_files(scripts: Sequence[RenderedScript]) -> dict[str
 
 def _split_script_into_sections(script: RenderedScript) -> Iterator[tuple[str, str]]:
     """Splits a node script into its sections, and yields (file name without extension, text) from top to bottom."""
-    from pvegen.shell.index import format_index
-    from pvegen.shell.layout import is_changing
-    from pvegen.shell.runtime import END
-
     title, start, summary, own_part = script.split_head()
     yield f"title-{script.node}", title
     yield "runtime-start", start

@@ -29,7 +29,7 @@ class PreviousBuild(NamedTuple):
     @property
     def snippets(self) -> list[str]:
         """The custom snippets that it has used."""
-        return sorted({name for manifest in self.manifests for name in manifest.snippets})
+        return sorted({*manifest.snippets for manifest in self.manifests})
 
     @property
     def version(self) -> str:

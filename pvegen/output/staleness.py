@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
+lazy import difflib
 
 from pvegen.messages import catalogue
 from pvegen.output import uncommitted
@@ -23,8 +24,6 @@ class Difference(NamedTuple):
 
     def format_unified_diff(self) -> Iterator[str]:
         """Returns the lines of a unified diff from the file on disk to the newly built one."""
-        import difflib
-
         path = catalogue.escape_unprintable(str(self.path))
         old_name = "/dev/null" if self.old is None else path
         new_name = "/dev/null" if self.new is None else f"{path} (built now)"

@@ -289,7 +289,7 @@ def _explain_unmanaged_hosts_file(ordered: Sequence[Facts], hosts: dict[str, str
     if lacking and (len(ordered) == 1 or _find_domain(ordered[0])):
         return import_message("names_dns", nodes=", ".join(lacking))
 
-    conflicting = [line for facts in ordered for line in _list_conflicting_hosts_lines(facts, hosts, domain)]
+    conflicting = [*_list_conflicting_hosts_lines(facts, hosts, domain) for facts in ordered]
     if conflicting:
         return import_message("names_further", lines="; ".join(dict.fromkeys(conflicting)))
     return ""

@@ -18,7 +18,7 @@ def import_corosync_links(
     """Return a [[link]] table for each corosync link that needs one, and comments on links that cannot be described."""
     tables, notes = [], []
     default_number = 1  # the number of a [[link]] without `number`
-    for number in sorted({number for member in configuration.members for number in member.links}):
+    for number in sorted({*member.links for member in configuration.members}):
         addresses = {
             facts.node: _get_link_address(facts, _get_corosync_member(configuration, facts.node), number, hosts)
             for facts in ordered

@@ -136,7 +136,7 @@ def _get_configured_values(facts: Facts, link: str, key: str, is_etcnet: bool) -
     """Return the values of one setting in the network configuration, for an interface and its aliases like "eth0:0"."""
     key = f"net-{key}" if is_etcnet else key
     names = [name for name in facts.configured if name.partition(":")[0] == link]
-    return [word for name in names for word in facts.configured[name].get(key, "").split()]
+    return [*facts.configured[name].get(key, "").split() for name in names]
 
 
 def _is_address_configured(facts: Facts, address: Address, is_etcnet: bool) -> bool:

@@ -47,7 +47,7 @@ def import_recorded_tables(nodes: Sequence[Facts], data: dict[str, Any]) -> None
 
     # The policy is read from the last applied script, because sshd's configuration does not show whether it was
     # described. "keep" means that it was not. "without-password" is the old name of "prohibit-password".
-    policies = {policy for facts in nodes for policy in facts.lines["applied-root-login"]} - {"keep"}
+    policies = {*facts.lines["applied-root-login"] for facts in nodes} - {"keep"}
     if policies:
         data.setdefault("ssh", {})["root_login"] = "yes" if policies == {"yes"} else "prohibit-password"
 

@@ -72,7 +72,7 @@ def find_undos(history: Sequence[Apply], described: Settings) -> Iterator[Undo]:
             continue
 
         later_values = {state.get(setting) for state in states[replacing:]}
-        folders = {folder for apply in history[replacing:] for folder in apply.folders}
+        folders = {*apply.folders for apply in history[replacing:]}
         yield Undo(setting, value, history[replacing], later_values, folders)
 
 

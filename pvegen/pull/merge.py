@@ -168,9 +168,7 @@ class _Merge:
     def _list_changed_settings(self, entry: Entry, old: Values, new: Values) -> Iterable[tuple[str, ...]]:
         """Return the keys of each setting that differs."""
         rules = load_rules()[entry.table]
-        unknown = {
-            key for snapshot in (self._then, self._now) for key in snapshot.reading.unknown_keys.get(entry.name, ())
-        }
+        unknown = {*snapshot.reading.unknown_keys.get(entry.name, ()) for snapshot in (self._then, self._now)}
         unknown.add("unset")  # only a description has it
         keys = [key for key in old | new if key not in unknown and f"{entry.table}.{key}" not in rules.IGNORED]
         changed = [key for key in keys if old.get(key) != new.get(key)]

@@ -82,7 +82,7 @@ class Proposal:
         """Try each half of a failed batch, and return the rejected changes. A single change fails with `error`."""
         if len(changes) == 1:
             return [(changes[0], error)]
-        return [rejected for half in _halve_changes(changes) for rejected in self._take(half)]
+        return [*self._take(half) for half in _halve_changes(changes)]
 
     def _find_invalid_additions(
         self, changes: Sequence[Change], texts: Texts, errors: Sequence[Diagnostic]

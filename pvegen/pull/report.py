@@ -53,7 +53,7 @@ def list_findings(differences: Differences, proposal: Proposal) -> Iterator[str]
         "deleted": [join_names(differences.deleted)] if differences.deleted else [],
         "secret": [change.label for change in differences.secret],
         "rejected": rejected + [pull_message("undescribable", name=name) for name in differences.undescribable],
-        "conflicts": [line for conflict in differences.conflicts for line in _list_conflict_lines(conflict)],
+        "conflicts": [*_list_conflict_lines(conflict) for conflict in differences.conflicts],
         "missing": differences.missing,
         "notes": differences.notes,
         # Deleting these entries later also removes the objects from the cluster.

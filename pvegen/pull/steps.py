@@ -31,7 +31,7 @@ def is_applied_by(step: str, table: str, name: str, key: str = "") -> bool:
 @cache
 def _find_declared_path(path: str) -> str:
     """Return the longest start of a dotted path that some step lists in `applies`."""
-    declared = [prefix for step in load_step_metadata().values() for prefix in step.applies]
+    declared = [*step.applies for step in load_step_metadata().values()]
     return max((prefix for prefix in declared if f"{path}.".startswith(f"{prefix}.")), key=len, default="")
 
 

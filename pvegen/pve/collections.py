@@ -96,7 +96,7 @@ class Collection(NamedTuple):
 
     def list_settings_for_object_type(self, type_name: str) -> set[str]:
         """Return the settings that are valid for objects of one type, such as SDN zones of type "vlan"."""
-        type_specific_keys = {key for object_type in self.types.values() for key in object_type.keys}
+        type_specific_keys = {*object_type.keys for object_type in self.types.values()}
         common_keys = self.keys.keys() - type_specific_keys
         return common_keys | self.get_object_type(type_name).keys
 
@@ -202,7 +202,7 @@ def _list_webhook_secrets(table: Any) -> list[str]:
     texts = [table.url or "", *(decode_base64_text(text) or "" for text in [encode_body(table.body or ""), *encoded])]
     # Finds the name "token" in "{{ secrets.token }}" and in "{{ url-encode secrets.token }}".
     pattern = r"\{\{~?\s*(?:(?:url-encode|escape|json)\s+)?secrets\.([\w.-]+?)\s*~?\}\}"
-    return sorted({name for text in texts for name in re.findall(pattern, text)})
+    return sorted({*re.findall(pattern, text) for text in texts})
 
 
 def format_object_location(collection: Collection, table: Any, description: Any) -> str:

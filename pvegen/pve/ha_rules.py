@@ -52,7 +52,7 @@ def find_conflicts(rules: Sequence[Rule], node_count: int) -> Iterator[Conflict]
             yield Conflict("too_few_nodes", [rule], rule.resources)
         overlapping = _select_overlapping(node_rules, rule.resources)
         limited = rule.resources & _unite_resources(overlapping)
-        allowed_nodes = {node for other in overlapping for node in other.nodes}
+        allowed_nodes = {*other.nodes for other in overlapping}
         if len(allowed_nodes) < len(limited):
             yield Conflict("too_few_allowed_nodes", [rule, *overlapping], limited)
 

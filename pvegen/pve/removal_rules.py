@@ -51,7 +51,7 @@ def list_kinds() -> list[RemovalKind]:
 
 def format_all_rules() -> str:
     """Return the rules for all kinds of objects, one on each line."""
-    lines = [line for kind in list_kinds() for line in define_kind(kind)]
+    lines = [*define_kind(kind) for kind in list_kinds()]
     lines += [f"refers {prefix} {option} {other}" for prefix, option, other in list_references()]
     lines += [f"locates {prefix} {option}" for prefix, option in list_paths()]
     return "\n".join(lines)

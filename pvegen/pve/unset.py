@@ -87,7 +87,7 @@ def has_stored_default(table: str, key: str) -> bool:
 def format_unset_words(table: str, entry: Any, target: Any = None) -> list[str]:
     """Return an entry's `unset` as arguments for the shell function `want_thing`. A retention needs the `target`."""
     keys = [key for key in list_unset_keys(entry) if table != "realm" or key not in access.SYNC]
-    return sorted({word for key in keys for word in _format_words(table, entry, key, target)})
+    return sorted({*_format_words(table, entry, key, target) for key in keys})
 
 
 def format_unset_sync_words(realm: Any) -> list[str]:

@@ -23,7 +23,7 @@ def add_hidden_lines(node: Node, plan: SavedPlan) -> SavedPlan:
     wanted = {path: numbers for path, numbers in list_hidden_lines(plan).items() if f"file{path}" not in secrets}
     if not wanted:
         return plan
-    arguments = [word for path, numbers in wanted.items() for word in (path, " ".join(map(str, numbers)))]
+    arguments = [*(path, " ".join(map(str, numbers))) for path, numbers in wanted.items()]
     awk_program = quote_awk_program("secrets/text", "secrets/readable")
     result = node.ssh.renew().run(f"filter={awk_program}\n{build_remote_command('hidden_lines', arguments=arguments)}")
     if result.status:

@@ -52,7 +52,7 @@ def _list_required_secrets(script: Script, steps: dict[str, Any]) -> Iterator[st
 
     # A step's "things" are its objects of the kinds in pve/collections.toml, such as notification targets. Each has its
     # name in "thing". Its "secret" is empty if it has none, and ends with "?" if the secret is optional.
-    things = [thing for values in steps.values() for thing in values.get("things", ())]
+    things = [*values.get("things", ()) for values in steps.values()]
     yield from (thing["thing"] for thing in things if thing["secret"] and not thing["secret"].endswith("?"))
     yield from (f"acme/{plugin}" for plugin in steps.get("acme", {}).get("plugins", ()))
     if "copy" in steps:

@@ -96,7 +96,7 @@ def build_runbook_values(
         "cluster_objects": cluster_objects.list_cluster_objects(view),
         "storages": bool(view.description.storage),
         "tables": _collect_table_values(view, scripts),
-        "sample_tasks": _pick_one_task_per_kind([task for node in nodes for task in node["tasks"]]),
+        "sample_tasks": _pick_one_task_per_kind([*node["tasks"] for node in nodes]),
         "message": ScriptMessages(renderer, placeholders),
         "first": first_script,
     }
@@ -211,7 +211,7 @@ def list_ssh_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[st
 
 def _list_prerequisites(view: View, target: Target) -> dict[str, Any]:
     """Return the runbook's list of prerequisites for the network switches, DNS and the OS installation."""
-    interfaces = [interface for node in view.nodes for interface in node.interfaces]
+    interfaces = [*node.interfaces for node in view.nodes]
     return {
         "lacp": any(interface.bond_mode == "802.3ad" for interface in interfaces),
         "vlans": sorted({interface.vlan_id for interface in interfaces if interface.vlan_id is not None}),
@@ -231,7 +231,7 @@ def can_use_medium(view: View, target: Target) -> bool:
 def list_packages_to_install(scripts: Iterable[Script]) -> list[str]:
     """Return the described packages that any of these scripts installs."""
     steps = [step for script in scripts for step in script.steps if step.name == "install"]
-    return sorted({name for step in steps for name in step.values.get("install", ())})
+    return sorted({*step.values.get("install", ()) for step in steps})
 
 
 def _pick_one_task_per_kind(tasks: list[Task]) -> list[Task]:

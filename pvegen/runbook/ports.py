@@ -19,7 +19,7 @@ NTP, DNS = "udp 123", "udp and tcp 53"
 def list_required_ports(view: View, target: Target, renderer: Renderer) -> list[Port]:
     """Return the network ports that the cluster needs open. A standalone node needs no ports between nodes."""
     parts = [load_declaration(table).runbook for table in view.tables]
-    of_tables = [port for part in parts if part.list_ports for port in part.list_ports(view)]
+    of_tables = [*part.list_ports(view) for part in parts if part.list_ports]
     found = []
     if view.is_cluster:
         found.append(

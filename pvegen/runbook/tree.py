@@ -45,7 +45,7 @@ class Network(NamedTuple):
 
 def build_interface_tree(node: NodeView, *, alone: bool) -> list[Row]:
     """Return the node's interfaces, the main one first. Each is followed by its ports, bond members or VLAN parent."""
-    lower_names = {lower for interface in node.interfaces for lower in interface.lowers}
+    lower_names = {*interface.lowers for interface in node.interfaces}
     tops = [interface for interface in node.interfaces if interface.name not in lower_names]
     # VLANs on the main bridge are listed together with it.
     tops.sort(key=lambda top: not (top.own or top.main or node.base.name in top.lowers))

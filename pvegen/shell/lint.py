@@ -71,7 +71,7 @@ def lint_scripts(scripts: Iterable[RenderedScript]) -> list[Finding]:
                 pending[digest] = pool.submit(_run_shellcheck, script)
         results = {digest: future.result() for digest, future in pending.items()}
     clean.add([digest for digest, findings in results.items() if not findings])
-    return [finding for findings in results.values() for finding in findings]
+    return [*findings for findings in results.values()]
 
 
 def _hash_lint_input(script: RenderedScript) -> str:

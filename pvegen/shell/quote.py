@@ -187,7 +187,7 @@ def format_comment(text: str, width: int = _WIDTH) -> Sh:
     """Formats text as shell comment lines, wrapped at `width` characters. Existing line breaks are kept."""
     text = _NIC_PLACEHOLDER.sub(lambda placeholder: ":".join(re.findall("..", placeholder["mac"])), text)
     _reject_unprintable(text.replace("\n", ""))
-    lines = [line for paragraph in text.split("\n") for line in _wrap_paragraph(paragraph, width)]
+    lines = [*_wrap_paragraph(paragraph, width) for paragraph in text.split("\n")]
     if lines[-1] == "":
         lines.pop()
     return Sh("\n".join(f"{_COMMENT}# {_escape_shellcheck_directive(line)}".rstrip() for line in lines))

@@ -16,7 +16,7 @@ encloses data. The option `marked` adds tags with template positions, which only
 
 import os
 import re
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pvegen import __version__
 from pvegen.describe.model.description import Limits
@@ -42,9 +42,7 @@ from pvegen.shell.snippets import Messages, locate_snippet
 from pvegen.shell.step_renderer import StepRenderer
 from pvegen.shell.templates import Templates
 from pvegen.tables import list_undo_steps
-
-if TYPE_CHECKING:
-    from pvegen.shell.source_marks import SourceLine
+lazy from pvegen.shell.source_marks import SourceLine, parse_lines_with_source_positions
 
 # The default timeouts, which the runtime defines itself.
 _DEFAULT_LIMITS = {name: key.default for name, key in Limits.KEYS.items()}
@@ -101,7 +99,7 @@ class Renderer:
         chapters, runtime = self._select_shared_code(script, code_without_data)
         head = insert_script_digest(quote.remove_internal_markers(marked_head), list_shared_texts(chapters, runtime))
 
-        pieces = [piece for chapter in chapters for piece in chapter.pieces] + runtime.pieces
+        pieces = [*chapter.pieces for chapter in chapters] + runtime.pieces
         origins = [(1, "script.sh"), *find_step_line_numbers(marked_head, rendered_steps)]
         lines_above_pieces = marked_head.count("\n") + format_index(chapters).count("\n")
         origins += find_shared_file_line_numbers(lines_above_pieces + 1, pieces)
@@ -199,8 +197,6 @@ class Renderer:
 
         Raises SnippetError.
         """
-        from pvegen.shell.source_marks import parse_lines_with_source_positions
-
         marking_renderer = Renderer(self._site, self._language, marked=True)
         if snippet == "script.sh":
             text, _ = marking_renderer._render_node_specific_code(script)

@@ -11,6 +11,9 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+lazy import jinja2
+lazy from jinja2 import meta
+
 from pvegen import __version__
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
@@ -18,6 +21,7 @@ from pvegen.shell.layout import find_snippets_folder, map_overridable_names
 from pvegen.shell.snippets import FOLDERS, list_folder, list_snippet_files
 from pvegen.support import textfile
 from pvegen.support.spelling import find_closest_match
+lazy from pvegen.shell.templates import SYNTAX
 
 # Messages are overridden by key, so all these files are used.
 _MESSAGE_FILE = re.compile(r"messages/en(?:/[^/]+)?\.toml")
@@ -100,11 +104,6 @@ def _list_snippet_paths(folder: Path) -> Iterator[str]:
 
 def _find_included_snippets(site: Path, names: list[str]) -> set[str]:
     """Returns the snippets that custom snippets include. Syntax errors are reported later, during rendering."""
-    import jinja2
-    from jinja2 import meta
-
-    from pvegen.shell.templates import SYNTAX
-
     environment = jinja2.Environment(**SYNTAX)
     included: set[str] = set()
     for name in names:

@@ -5,6 +5,7 @@ Every value that a snippet prints is quoted automatically (see `quote`).
 
 import os
 from typing import Any
+lazy import traceback
 
 import jinja2
 
@@ -126,8 +127,6 @@ class Templates:
         """Returns the snippet and line at which rendering failed, preferring a custom snippet in the traceback."""
         if isinstance(error, jinja2.TemplateSyntaxError):
             return error.name or name, error.lineno
-        import traceback
-
         frames = [(frame.filename, frame.lineno or 0) for frame in traceback.extract_tb(error.__traceback__)]
         for folder in filter(None, (self._site, layout.find_snippets_folder())):
             start = os.path.join(folder, "")

@@ -102,7 +102,7 @@ def _is_set(table: Table, path: str) -> bool:
 
 def list_undo_steps() -> list[str]:
     """Returns the steps that undo deleted entries, in the order of undoing: the reverse of their order in a script."""
-    steps = [step for table in TABLES for step in table.OUTLINE.undo_steps]
+    steps = [*table.OUTLINE.undo_steps for table in TABLES]
     stages = get_args(Stage)
     steps.sort(key=lambda step: stages.index(step.stage))
     return [step.name for step in reversed(steps)]

@@ -14,16 +14,14 @@ It uses the methods of `PullRules` in four phases:
 from abc import ABC, abstractmethod
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
+from typing import Any, ClassVar, NamedTuple
 
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 from pvegen.pve.harmless import HIDDEN
 from pvegen.targets import Target
-
-if TYPE_CHECKING:
-    from pvegen.probe.facts import Facts
+lazy from pvegen.probe.facts import Facts
 
 Values = dict[str, Any]
 """The keys that a TOML table sets, as plain data and without its nested tables."""

@@ -8,14 +8,13 @@ import hashlib
 import os
 import tomllib
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pvegen.compat.targets.added_facts import ADDED_FACTS
 from pvegen.support import textfile
 from pvegen.targets.facts import FILE, list_os_definition_files
-
-if TYPE_CHECKING:
-    from pvegen.targets import sections
+lazy from pvegen.targets import sections
+lazy from pvegen.targets.validation import validate_os_definition_folder
 
 _FOLDER = os.path.dirname(__file__)
 
@@ -66,8 +65,6 @@ class Targets:
         self._loaded: dict[str, Target] = {}
         self._site_paths: dict[str, str] = {}
         if site is not None:
-            from pvegen.targets.validation import validate_os_definition_folder
-
             validate_os_definition_folder(os.fspath(site))
             self._site_paths = _find_os_definition_files(os.fspath(site))
         self._paths |= self._site_paths

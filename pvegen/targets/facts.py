@@ -14,6 +14,8 @@ import os
 import re
 from typing import Any, NamedTuple
 
+lazy from pvegen.document import positions
+
 # The confidence levels, from lowest to highest: inferred, stated in a document, read in the program's source, tested on
 # a real system.
 CONFIDENCES = ("inferred", "doc", "read", "tried")
@@ -73,8 +75,6 @@ class Fact(NamedTuple):
 
 def parse_facts(text: str, data: dict[str, Any]) -> list[Fact]:
     """Return the properties in the definition file of a supported OS, given the file's text and its parsed TOML."""
-    from pvegen.document import positions
-
     spans, comments = positions.index_key_positions(text), positions.collect_comments(text)
     facts = []
     for section, table in data.items():

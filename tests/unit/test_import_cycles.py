@@ -50,8 +50,9 @@ def test_package_has_no_import_cycles() -> None:
         "def call() -> None:\n    from p import one\n",
         "def call() -> None:\n    import p.one\n",
         "from typing import TYPE_CHECKING\nif TYPE_CHECKING:\n    from p.one import Name\n",
+        "lazy from p.one import Name\n",
     ],
-    ids=["in a function", "as a whole", "for the type checker"],
+    ids=["in a function", "as a whole", "for the type checker", "with the keyword"],
 )
 def test_cycle_through_a_lazy_import_is_detected(tmp_path: Path, late: str) -> None:
     (tmp_path / "p").mkdir()

@@ -63,7 +63,7 @@ class Attribution:
 
     def explain_plans(self, plans: Collection[SavedPlan]) -> list[str]:
         """Return the lines that follow the summary of these plans."""
-        planned = [change for plan in plans for change in plan.changes]
+        planned = [*plan.changes for plan in plans]
         reverted = []
         for drift in self._list_drift({change.step for change in planned}):
             if not self._is_guest_loss(drift) and is_changed_by(planned, drift.entry.table, drift.entry.name):
@@ -87,7 +87,7 @@ class Attribution:
 
     def list_unverifiable_widenings(self, plans: Collection[SavedPlan]) -> list[str]:
         """Return the entries whose access the plans widen by undoing another's change, if git has no history."""
-        planned = [change for plan in plans for change in plan.changes]
+        planned = [*plan.changes for plan in plans]
         names = []
         if self._uncommitted_undos is None:
             names += self._name_widening_undos(planned)

@@ -2,7 +2,6 @@
 
 import sys
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 import click
 
@@ -10,13 +9,14 @@ from pvegen.commands import options
 from pvegen.commands.guesses import refuse_node_as_file
 from pvegen.messages import errors
 from pvegen.support.wrapping import print_wrapped
-
-if TYPE_CHECKING:
-    from pvegen.commands.workflow.deployment import Deployment
-    from pvegen.commands.workflow.request import Request
-    from pvegen.describe.derivation.views import View
-    from pvegen.remote.outcome import Outcome
-    from pvegen.targets import Targets
+lazy from pvegen.commands.diagnostics import refuse_windows_device_names, report_diagnostics
+lazy from pvegen.commands.workflow import workflow_message
+lazy from pvegen.commands.workflow.deployment import Deployment, build_deployment
+lazy from pvegen.commands.workflow.request import Request
+lazy from pvegen.describe.derivation.views import View
+lazy from pvegen.describe.load import DEFAULT, load_descriptions
+lazy from pvegen.remote.outcome import Outcome
+lazy from pvegen.targets import Targets
 
 _Command = Callable[..., int]
 
@@ -72,18 +72,11 @@ def build_and_run(request: Request, work: Callable[[Deployment], Outcome]) -> in
 
 def build_description(request: Request) -> Deployment:
     """Builds the description. If it has errors, they are reported and the command ends."""
-    from pvegen.commands.workflow.deployment import build_deployment
-
     return build_deployment(request, *load_requested_description(request))
 
 
 def load_requested_description(request: Request) -> tuple[View, Targets]:
     """Loads the description and prints its warnings. If it has errors, they are reported and the command ends."""
-    from pvegen.commands.diagnostics import refuse_windows_device_names, report_diagnostics
-    from pvegen.commands.workflow import workflow_message
-    from pvegen.describe.load import DEFAULT, load_descriptions
-    from pvegen.targets import Targets
-
     if "only" in click.get_current_context().params:  # the command has --node
         refuse_node_as_file(request.file)
 

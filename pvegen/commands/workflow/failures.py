@@ -38,7 +38,7 @@ def describe_failure(deployment: Deployment, session: Session, action: str) -> O
         advice = workflow_message("next_repeat")
 
     # A step that revokes access can run on its own, and should not wait for the fix.
-    revoking_steps = [step for receipt in receipts for step in tasks.list_revoking_steps(receipt)]
+    revoking_steps = [*tasks.list_revoking_steps(receipt) for receipt in receipts]
     lines = []
     for step in dict.fromkeys(revoking_steps):
         command = replace(deployment.request, step=step).format_command("apply")

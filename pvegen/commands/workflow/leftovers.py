@@ -42,5 +42,5 @@ def add_leftover_count(outcome: Outcome, deployment: Deployment, receipts: Seque
     names |= {dropped.name for dropped in deployment.dropped if dropped.fate in _KNOWN_ONLY_FROM_BUILD}
     if not names:
         return outcome
-    names |= {name for receipt in receipts for name in receipt.blocked_removals}
+    names |= {*receipt.blocked_removals for receipt in receipts}
     return outcome.start_last_line(workflow_message("leftovers", count=len(names)))

@@ -75,7 +75,7 @@ class ClusterRecords:
 
     def list_unseen_removals(self, folder: Path) -> list[ConsoleRemoval]:
         """Return the removals at a console that this folder may not know, because it has not applied since."""
-        removals = {removal for stored in self._stored.values() for removal in stored.removals}
+        removals = {*stored.removals for stored in self._stored.values()}
         folder_id = identify_folder(folder)
         return sorted(removal for removal in removals if folder_id not in self._list_folders_since(removal))
 
@@ -155,7 +155,7 @@ class ClusterRecords:
             self._run_on_nodes(restore)
 
     def _list_folders_since(self, removal: ConsoleRemoval) -> set[str]:
-        return {folder for record in self._records.values() for folder in record.seen_removals.get(removal.id, ())}
+        return {*record.seen_removals.get(removal.id, ()) for record in self._records.values()}
 
     def _mark_removals_as_seen(self, node: Node, folder: Path, step: str | None) -> dict[str, list[str]]:
         """Return a node's `seen_removals` after an apply from this folder.

@@ -47,7 +47,7 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
 
     deleted_access = list_deleted_access(receipts)
     attribution = deployment.get_attribution(receipts)
-    handled = {name for receipt in receipts.values() for name in tasks.list_undescribed_objects(receipt)}
+    handled = {*tasks.list_undescribed_objects(receipt) for receipt in receipts.values()}
     unhandled = [name for name in deleted_access if name not in handled and not attribution.is_colleagues(name)]
     print_access_advice(deployment, unhandled)
 
@@ -111,7 +111,7 @@ def _print_unreported_tasks(deployment: Deployment, summary: Summary) -> None:
     """Print what keeps a node from being complete, apart from its failed checks, which are already printed."""
     failed = _list_failed_receipts(deployment, summary.latest)
     unexplained_nodes = [receipt.node for receipt in failed if not receipt.failures]
-    manual_tasks = [task for receipt in failed for task in receipt.manual]
+    manual_tasks = [*receipt.manual for receipt in failed]
     remarks = [
         action
         for action in summary.next_actions
@@ -138,7 +138,7 @@ def _describe_incomplete_cluster(
 ) -> Outcome:
     """Return the outcome if some checks have failed. Only its text depends on the apply before."""
     failed = _list_failed_receipts(deployment, receipts)
-    offline = sorted({name for receipt in receipts.values() for name in tasks.list_offline_members(receipt)})
+    offline = sorted({*tasks.list_offline_members(receipt) for receipt in receipts.values()})
     apply_receipts = list((applied or {}).values())
 
     command = deployment.request.format_command("apply")
@@ -165,7 +165,7 @@ def _describe_incomplete_cluster(
         key = "left_tasks"
 
     nodes = ", ".join(offline or [receipt.node for receipt in failed])
-    blocked_count = len({name for receipt in failed for name in receipt.blocked_removals})
+    blocked_count = len({*receipt.blocked_removals for receipt in failed})
     facts = {"cluster": deployment.cluster.name, "nodes": nodes, "faults": _summarize_failures(failed)}
     text = workflow_message(key, **facts, command=command, count=blocked_count)
     outcome = Outcome(deployment.advice.convert(text), errors.EXIT_CHANGES)

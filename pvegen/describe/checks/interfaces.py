@@ -214,7 +214,7 @@ def _report_interface_cycle(context: CheckContext, node: NodeView, names: list[s
 
 
 def _check_bonds(context: CheckContext, node: NodeView) -> None:
-    carried = {name for interface in node.interfaces for name in interface.lowers}
+    carried = {*interface.lowers for interface in node.interfaces}
     for bond in node.interfaces:
         if bond.kind != "bond":
             continue

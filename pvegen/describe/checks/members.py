@@ -8,6 +8,7 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.cycles import find_cycles
 from pvegen.describe.derivation.views import NodeView, sort_nodes_in_run_order
 from pvegen.document.source import Path
+lazy from pvegen.support.spelling import find_closest_match
 
 
 def check_membership(context: CheckContext) -> None:
@@ -44,8 +45,6 @@ def _check_members_to_join_through(context: CheckContext) -> None:
 
 
 def _report_unknown_member(context: CheckContext, path: Path, member: str, names: list[str]) -> None:
-    from pvegen.support.spelling import find_closest_match
-
     near = find_closest_match(member, names)
     if near is None:
         context.report("join_through_unknown_node", path, value=member, known=names[:10])

@@ -1,10 +1,12 @@
 """Checks node names, machine identifiers, domains and the time zone."""
 
 from functools import cache
+lazy from importlib import resources
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.model.kinds import is_numeric_dns_label
 from pvegen.document.source import Path
+lazy from pvegen.support.spelling import find_closest_match
 
 # Reserved names for the local machine or for groups of machines (hosts(5), RFC 6761).
 _RESERVED_NAMES = frozenset({"localhost", "localdomain", "ip6-localhost", "ip6-loopback", "broadcasthost", "loghost"})
@@ -96,8 +98,6 @@ def _suggest_timezone(zone: str) -> str | None:
 
     Abbreviations and offsets get no suggestion, because a similar name can have another offset: Etc/GMT+3 is UTC-3.
     """
-    from pvegen.support.spelling import find_closest_match
-
     places = sorted(name for name in list_timezones() if "/" in name and not name.startswith("Etc/"))
     city = zone.rpartition("/")[2].lower()
     same = [name for name in sorted(list_timezones()) if name.lower() == zone.lower()]
@@ -121,8 +121,6 @@ def is_installer_timezone(zone: str) -> bool:
 
 
 def _read_tzdata_file(name: str) -> str:
-    from importlib import resources  # loads slowly
-
     return resources.files("tzdata").joinpath(name).read_text("utf-8")
 
 

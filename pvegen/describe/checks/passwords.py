@@ -48,14 +48,14 @@ def check_passwords(context: CheckContext) -> None:
 def find_texts_with_passwords(description: Description, harmless: Collection[str]) -> list[tuple[Text, list[int]]]:
     """Return each text that has a password, with the numbers of those lines."""
     texts = list(list_texts(description))
-    references = {found for text in texts for found in find_password_references(text.lead + text.text)}
+    references = {*find_password_references(text.lead + text.text) for text in texts}
 
     found = []
     for text in texts:
         leads = [text.lead]
         if text.path[-2:-1] == ("values",):
             leads += [f"{kind} = " for name, kind in references if name == text.path[-1]]
-        lines = {number for lead in leads for number in _list_password_lines(lead, text.text, harmless)}
+        lines = {*_list_password_lines(lead, text.text, harmless) for lead in leads}
         if lines:
             found.append((text, sorted(lines)))
     return found

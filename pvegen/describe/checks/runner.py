@@ -61,7 +61,7 @@ def run_description_checks(
     """
     context = CheckContext(view, source, invalid_paths, targets or get_builtin_targets())
     tables = list_used_tables(view.description, written)
-    of_tables = [check for table in tables for check in load_declaration(table).checks]
+    of_tables = [*load_declaration(table).checks for table in tables]
     for check in (*_CHECKS, *of_tables, options.check_declared_options):
         check(context)
     return context.diagnostics

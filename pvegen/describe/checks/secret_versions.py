@@ -10,8 +10,8 @@ def check_secret_versions(context: CheckContext) -> None:
     # The names come from all other tables, whose invalid values are placeholders.
     if not context.description.secret_versions or context.has_invalid_entry(()):
         return
-    groups = [names for node in context.view.nodes for names in collect_secret_names(context.view, node).values()]
-    known = sorted({name for names in groups for name in names})
+    groups = [*collect_secret_names(context.view, node).values() for node in context.view.nodes]
+    known = sorted({*names for names in groups})
     for name in context.description.secret_versions:
         if name not in known:
             path, hint = ("secret_versions", name), format_suggestion(name, known)

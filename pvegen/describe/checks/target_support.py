@@ -11,6 +11,7 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import assign_link_numbers
 from pvegen.document.source import Path
 from pvegen.pve.versions import ANY_BRIDGE_SINCE, OLD_BRIDGE
+lazy from pvegen.targets.suggestions import guess_target_name
 
 
 def check_os_supports_settings(context: CheckContext) -> None:
@@ -32,8 +33,6 @@ def check_os_supports_settings(context: CheckContext) -> None:
 
 
 def _report_unknown_target(context: CheckContext, path: Path) -> None:
-    from pvegen.targets.suggestions import guess_target_name
-
     known = context.targets.list_names()
     name = context.description.cluster.target
     near = guess_target_name(name, context.targets)

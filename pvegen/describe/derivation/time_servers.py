@@ -81,4 +81,4 @@ def _list_addresses(node: NodeView) -> list[IPAddress]:
 
 
 def _list_interface_addresses(node: NodeView) -> list[IPInterface]:
-    return [address for interface in node.interfaces for address in interface.all_addresses]
+    return [*interface.all_addresses for interface in node.interfaces]

@@ -91,7 +91,7 @@ class NodeView:
     @cached_property
     def sibling_addresses(self) -> list[str]:
         """The node's other described addresses in the network of `host_address`."""
-        addresses = [address for interface in self.interfaces for address in interface.all_addresses]
+        addresses = [*interface.all_addresses for interface in self.interfaces]
         host_networks = [address.network for address in addresses if address.ip == self.host_address]
         others = [address.ip for address in addresses if address.ip != self.host_address]
         return [str(other) for other in others if any(other in network for network in host_networks)]
@@ -137,7 +137,7 @@ class View:
         """Return the addresses under which Proxmox VE can know the nodes, and connects to them."""
         addresses: list[IPAddress] = [node.host_address for node in self.nodes if node.host_address is not None]
         if self.is_cluster:
-            addresses += [address for node in self.nodes for address in node.ipv6_addresses]
+            addresses += [*node.ipv6_addresses for node in self.nodes]
         return addresses
 
     def node(self, name: str) -> NodeView | None:

@@ -14,6 +14,7 @@ from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.kinds import NIC, is_valid_for_value_type
 from pvegen.document.toml import format_toml_value
 from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
+lazy from pvegen.messages.catalogue import escape_unprintable
 
 _MASKS = ("netmask", "mask", "prefix", "prefixlen", "prefix_length")
 _SEVERAL_NICS = ("nic", "nics", "port", "slaves", "members", "interfaces", "bond")
@@ -193,8 +194,6 @@ def _convert_nics_to_bond(
     name: str, meant: str, table: str, nics: list[str], bonds: set[str], data: dict[str, Any]
 ) -> ForeignSetting:
     """Suggest a bond where the user listed several NICs but one interface is expected. `meant` is the correct key."""
-    from pvegen.messages.catalogue import escape_unprintable
-
     shown = ", ".join(escape_unprintable(f'"{nic[:_LONGEST_NAME]}"') for nic in nics[:_MOST_NICS])
     if len(nics) == 1:
         return ForeignSetting("list_instead_of_value", name, meant, {"right": VerbatimText(f"{meant} = {shown}")})

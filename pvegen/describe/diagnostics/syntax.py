@@ -22,6 +22,7 @@ from pvegen.describe.model.lookup import SEVERAL, collect_key_types, find_tables
 from pvegen.document.source import Place, Source
 from pvegen.document.toml import find_open_brace, is_toml_statement, quote_text
 from pvegen.messages.diagnostic import Diagnostic, VerbatimText
+lazy from pvegen.document import positions
 
 # The first words of tomllib's messages (CPython, Lib/tomllib/_parser.py) -> error name.
 _ERROR_NAMES = (
@@ -333,8 +334,6 @@ def _diagnose_mixed_header_brackets(source: Source, place: Place) -> Diagnostic 
 
 def _diagnose_repeated_key(source: Source, place: Place) -> Diagnostic:
     """Return the error for a duplicate key or table, with the line of its first occurrence."""
-    from pvegen.document import positions
-
     repetition = positions.find_repeated_key(source.text or "")
     if repetition is None:
         return Diagnostic("invalid_toml", source, place=place, facts={"said": ""})

@@ -7,6 +7,7 @@ correct but are not, such as a Cyrillic letter in a Latin name, are reported wit
 import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple
+lazy import unicodedata
 
 # Printable ASCII without quotes, dollar signs, backticks and backslashes. No leading hyphen, and no space at either
 # end.
@@ -159,7 +160,5 @@ def replace_lookalike_letters(text: str) -> str:
 
 def _describe_character(character: str) -> dict[str, Any]:
     """Return a character, its code point and its Unicode name, as values for an error message."""
-    import unicodedata
-
     point = f"U+{ord(character):04X}"
     return {"character": character, "point": point, "name": unicodedata.name(character, point)}

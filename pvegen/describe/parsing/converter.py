@@ -13,7 +13,7 @@ BROKEN, and the name of a wrongly repeated table, such as a second [cluster], st
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pvegen.describe.diagnostics import suggestions
 from pvegen.describe.diagnostics.examples import parse_bool, suggest_example_value
@@ -35,9 +35,7 @@ from pvegen.document.toml import format_toml_value, get_toml_type_name
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm, VerbatimText
 from pvegen.support.textfile import normalize_text_bytes
 from pvegen.targets import Targets, get_builtin_targets
-
-if TYPE_CHECKING:
-    from pvegen.describe.diagnostics.unknown_keys import UnknownKeyExplainer
+lazy from pvegen.describe.diagnostics.unknown_keys import UnknownKeyExplainer
 
 # The errors for a missing required key.
 _MISSING = ("missing_required_key", "missing_required_choice", "missing_format")
@@ -186,8 +184,6 @@ class _Converter:
     @cached_property
     def _unknown_key_explainer(self) -> UnknownKeyExplainer:
         """Explains unknown keys. Its modules are imported only for a description that has one."""
-        from pvegen.describe.diagnostics.unknown_keys import UnknownKeyExplainer
-
         return UnknownKeyExplainer(self._data, self._targets)
 
     def _report_unknown_keys(self, kind: type[Table], path: Path, data: dict[str, Any]) -> set[str]:

@@ -9,6 +9,8 @@ from pvegen.document.source import Place, Source
 from pvegen.document.toml import parse_toml
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
 from pvegen.support import textfile
+lazy from pvegen.describe.diagnostics import pasted_text
+lazy from pvegen.describe.parsing.recovery import recover_from_syntax_errors
 
 LIMIT = 1024 * 1024
 
@@ -143,14 +145,10 @@ def _parse_toml(source: Source, text: str, may_be_empty: bool) -> Read:
     try:
         data = parse_toml(text)
     except ValueError, RecursionError:
-        from pvegen.describe.diagnostics import pasted_text
-
         if other := pasted_text.detect_foreign_format(text):
             raise _make_read_error(
                 "other_file_format", source, Place(1, 1, 1, len(source.lines[0]) + 1), language=other
             ) from None
-        from pvegen.describe.parsing.recovery import recover_from_syntax_errors
-
         recovered = recover_from_syntax_errors(source)
         if recovered.data is None:
             raise UnreadableDescription(*recovered.diagnostics) from None

@@ -208,7 +208,7 @@ def _list_value_lines(diff: Sequence[DiffLine], commands: Sequence[Line]) -> lis
 
     Each line of the diff is KEY=VALUE. If a command has --KEY VALUE, the old value becomes a comment.
     """
-    words = [word for command in commands for word in _split_words(command.text)]
+    words = [*_split_words(command.text) for command in commands]
     options = {f"{name[2:]}={value}" for name, value in pairwise(words) if name.startswith("--")}
     keys_in_commands = {line.text.partition("=")[0] for line in diff if line.sign == "+" and line.text in options}
 

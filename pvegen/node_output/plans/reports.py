@@ -78,7 +78,7 @@ def _format_text_table(summary: PlanSummary) -> Iterator[str]:
 
 def _list_keep_advice(summary: PlanSummary) -> list[str]:
     """Return the lines that say how to keep the objects that the plans would remove."""
-    return [line for plan in summary.plans for line in plan.keep_advice]
+    return [*plan.keep_advice for plan in summary.plans]
 
 
 def _list_conclusion_lines(summary: PlanSummary, convert_advice: Callable[[str], str]) -> list[str]:

@@ -95,7 +95,7 @@ def _shorten_notes(summary: PlanSummary) -> list[SharedText]:
         if len(notes) <= MAX_NOTES:
             shortened += notes
             continue
-        with_notes = {node for note in notes for node in note.nodes}
+        with_notes = {*note.nodes for note in notes}
         nodes = [plan.node for plan in summary.plans if plan.node in with_notes]
         shortened.append(SharedText(plan_message("note_count", step=step, count=len(notes)), nodes))
     return shortened

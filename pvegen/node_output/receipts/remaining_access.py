@@ -46,7 +46,7 @@ class _Login(NamedTuple):
 
 def find_remaining_access(summary: Summary, build: Build | None, folder: Path) -> RemainingAccess:
     """Returns the remaining access of a cluster. `folder` has its current build."""
-    names = [name for receipt in summary.latest.values() for name in receipt.remaining_access + receipt.deleted_access]
+    names = [*(receipt.remaining_access + receipt.deleted_access) for receipt in summary.latest.values()]
     if build is None:
         return RemainingAccess(sorted(set(names)), is_complete=False)
 

@@ -137,7 +137,7 @@ def summarize_receipts(
         *_check_future_failures(receipts, latest, now),
     ]
 
-    node_actions = [remark for node in nodes for remark in _list_next_actions(node, latest, built, past_builds)]
+    node_actions = [*_list_next_actions(node, latest, built, past_builds) for node in nodes]
     next_actions = _merge_duplicate_actions(node_actions) + _list_access_removals(latest)
     for node, age in ages.items():
         if is_check_overdue(latest[node], age):
@@ -277,7 +277,7 @@ def _make_node_mismatch_warning(code: str, nodes_by_value: Mapping[str, Sequence
 def _check_name_resolution(latest: Mapping[str, Receipt]) -> list[Remark]:
     """Report node names that resolve to different addresses on different nodes."""
     remarks = []
-    for name in sorted({name for receipt in latest.values() for name in receipt.names} & set(latest)):
+    for name in sorted({*receipt.names for receipt in latest.values()} & set(latest)):
         nodes_by_address: dict[str, list[str]] = {}
         for node, receipt in latest.items():
             if name in receipt.names:
@@ -418,7 +418,7 @@ def _advise_on_failure(receipt: Receipt, latest: Mapping[str, Receipt]) -> list[
 
 def _list_access_removals(latest: Mapping[str, Receipt]) -> list[Remark]:
     """Return how to remove each deleted object which still gives access, unless a plan removes it."""
-    handled = {name for receipt in latest.values() for name in list_undescribed_objects(receipt)}
+    handled = {*list_undescribed_objects(receipt) for receipt in latest.values()}
     names = [name for receipt in latest.values() for name in receipt.deleted_access if name not in handled]
     objects = map(parse_access_object, dict.fromkeys(names))
     return [_advise_access_removal(access) for access in objects if access]

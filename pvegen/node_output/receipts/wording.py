@@ -22,7 +22,7 @@ _PENDING = 2
 
 def refine_advice(remarks: Iterable[Remark], summary: Summary, unreachable: Collection[str]) -> Iterator[Remark]:
     """Replace the general advice where the cause is known, such as an offline node or a pending reboot."""
-    offline = {name for receipt in summary.latest.values() for name in tasks.list_offline_members(receipt)}
+    offline = {*tasks.list_offline_members(receipt) for receipt in summary.latest.values()}
     for remark in remarks:
         node = remark.facts.get("node", "")
         receipt = summary.latest.get(node)

@@ -96,7 +96,7 @@ def render_change_runbook(
 
     page_renderer = PageRenderer(_TEMPLATE)
     files = {MARKDOWN: page_renderer.render_markdown(values), HTML: page_renderer.render_html(values)}
-    all_steps = [step for steps in step_lists for step in steps]
+    all_steps = [*steps for steps in step_lists]
     if all_steps:
         files[SCRIPT] = render_change_script(cluster, scripted_parts, all_steps, digests)
     return files

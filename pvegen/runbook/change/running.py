@@ -75,7 +75,7 @@ def compare_with_running_cluster(
     # If the description has no links, the existing ones are left unchanged.
     elif any(node.links for node in new.nodes):
         addresses_by_link = {}
-        for number in sorted({number for name in stay for number in links[name]}):
+        for number in sorted({*links[name] for name in stay}):
             addresses_by_link[number] = {name: links[name].get(number, "") for name in stay}
         parts += plan_link_changes(addresses_by_link, new, stay)
 

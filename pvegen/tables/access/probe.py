@@ -181,7 +181,7 @@ def _drop_unreferenced_ldap_accounts(
     """
     synced_suffixes = tuple(f"-{name}" for name, realm in realms.items() if realm.is_synced)
     directories = {name for name, realm in realms.items() if realm.is_synced or (realm.is_ldap and not with_all_users)}
-    referenced = {name for acl in tables["acl"] for key in ("users", "groups") for name in acl.get(key, ())}
+    referenced = {*acl.get(key, ()) for acl in tables["acl"] for key in ("users", "groups")}
     referenced |= {token["user"] for token in tables["token"]}
     notes: Notes = {}
 

@@ -18,9 +18,9 @@ def find_creating_realm(description: Description, kind: str, name: str) -> Realm
 
 def plan_realm_subjects(description: Description, target: Target) -> dict[str, str]:
     """Map each undescribed "user/NAME" or "group/NAME" of a realm to the sync command that creates it, or to ""."""
-    groups = {group for user in description.user for group in user.groups or ()}
-    groups |= {group for acl in description.acl for group in acl.groups}
-    users = {token.user for token in description.token} | {user for acl in description.acl for user in acl.users}
+    groups = {*(user.groups or ()) for user in description.user}
+    groups |= {*acl.groups for acl in description.acl}
+    users = {token.user for token in description.token} | {*acl.users for acl in description.acl}
     undescribed = {
         "group": groups - {group.name for group in description.group},
         "user": users - {user.name for user in description.user},

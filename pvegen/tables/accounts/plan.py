@@ -86,7 +86,7 @@ def _plan_accounts(description: Description, target: Target, accounts: list[Acco
     return {
         "accounts": planned,
         "sudoers_mode": "400" if is_alt else "440",
-        "kept": [entry for account in planned for entry in _list_store_entries(account)],
+        "kept": [*_list_store_entries(account) for account in planned],
         **_plan_exclusive(description, "account"),
     }
 

@@ -57,7 +57,7 @@ def import_table(context: ImportContext) -> Notes:
 
     names_by_message = {
         "keys_skipped": fingerprints - set(map(compute_fingerprint, keys)),
-        "keys_unseen": {source for facts in nodes for source in facts.lines["root-key-unseen"]},
+        "keys_unseen": {*facts.lines["root-key-unseen"] for facts in nodes},
     }
     notes = []
     for message, names in names_by_message.items():
@@ -68,7 +68,7 @@ def import_table(context: ImportContext) -> Notes:
 
 def list_root_keys(nodes: Sequence[Facts], data: dict[str, Any]) -> set[str]:
     """Returns the fingerprints of the keys that can log in as root on any node, except those of the nodes."""
-    node_fingerprints = {fingerprint for facts in nodes for fingerprint in facts.lines["own-root-key"]}
+    node_fingerprints = {*facts.lines["own-root-key"] for facts in nodes}
     # A member for which there is no output has not reported its own key. That key has the comment "root@NODE".
     node_comments = {f"root@{node['name']}" for node in data["node"]} - {f"root@{facts.node}" for facts in nodes}
 

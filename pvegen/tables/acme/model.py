@@ -4,6 +4,7 @@ import binascii
 import re
 from contextlib import suppress
 from typing import Any
+lazy from urllib.parse import urlsplit
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model.characters import Fault
@@ -40,8 +41,6 @@ _HTTPS_URL = kinds.make_regex_value_type(
 
 def _parse_directory(value: str) -> str:
     """Returns the URL of a directory, after checking its port and an IPv6 address too."""
-    from urllib.parse import urlsplit
-
     _HTTPS_URL.parse(value)
     with suppress(ValueError):
         if urlsplit(value).port != 0:

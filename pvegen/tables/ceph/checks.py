@@ -67,7 +67,7 @@ def _check_daemon_nodes(context: CheckContext) -> None:
 
 
 def _list_cephfs_pools(ceph: Ceph) -> list[str]:
-    return [name for fs in ceph.fs for name in fs.list_pool_names()]
+    return [*fs.list_pool_names() for fs in ceph.fs]
 
 
 def _check_pool_names(context: CheckContext) -> None:

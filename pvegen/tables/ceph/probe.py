@@ -92,7 +92,7 @@ def _import_daemons(by_node: dict[str, CephFacts]) -> dict[str, Any]:
 
 def _import_config(by_node: dict[str, CephFacts], table: dict[str, Any]) -> list[str]:
     """Add [ceph.config] to the table, and return a comment on the options that it cannot have."""
-    in_file = {name for facts in by_node.values() for name in facts.get("option", ())}
+    in_file = {*facts.get("option", ()) for facts in by_node.values()}
     in_database = _find_facts(by_node, "setting").get("setting", [])
     config, left_out = import_settings(in_database, in_file)
     if config:

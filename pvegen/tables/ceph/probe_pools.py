@@ -87,7 +87,7 @@ def import_pools(facts: CephFacts, table: dict[str, Any]) -> list[str]:
 
 def _parse_pools(facts: CephFacts) -> _Pools:
     file_systems = _index_by_first_word(facts.get("fs", ()))
-    fs_pools = {pool for fs in file_systems for pool in CephFs(name=fs).list_pool_names()}
+    fs_pools = {*CephFs(name=fs).list_pool_names() for fs in file_systems}
 
     options = _index_by_first_word(facts.get("pool-options", ()))
     fs_metadata_pools = {pools[0] for pools in file_systems.values() if pools}

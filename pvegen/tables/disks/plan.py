@@ -20,7 +20,7 @@ def plan_disks_step(view: View, _: Target, node: NodeView) -> list[Step]:
     if not pools and node.node.zfs_arc_max is None:
         return []
 
-    disks = [disk for pool in pools for disk in pool.disks.values()]
+    disks = [*pool.disks.values() for pool in pools]
     values = {
         "maker": view.nodes[0].name,
         "arc_max": node.node.zfs_arc_max,

@@ -93,7 +93,7 @@ def _list_zfs_comments(lines: list[list[str]], node: Table) -> Iterator[str]:
 def _list_device_comments(facts: Facts) -> Iterator[str]:
     """Yields a comment on each device with data, unless it belongs to the system, or to a pool or OSD of the facts."""
     lines = (line.split() for line in (*facts.lines["disk"], *facts.lines["ceph"]))
-    mentioned = {word for words in lines if words[:1] != ["device"] for word in words}
+    mentioned = {*words for words in lines if words[:1] != ["device"]}
     for device in list_devices(facts):
         if device.type != SYSTEM and mentioned.isdisjoint(device.names):
             yield import_message("disks_device_left", name=device.names[0], type=device.type)
@@ -124,7 +124,7 @@ def _read_zfs_pools(facts: Facts, lines: list[list[str]]) -> Iterator[_Pool]:
         if level is None:
             yield "zfs", name, None
             continue
-        table: Table = {"raidlevel": level, "devices": [device for devices in vdevs.values() for device in devices]}
+        table: Table = {"raidlevel": level, "devices": [*devices for devices in vdevs.values()]}
         if ashift.isdecimal() and len(ashift) < 3:
             table["ashift"] = int(ashift)
         yield "zfs", name, table | {"compression": compression}

@@ -63,7 +63,7 @@ def _add_exclusive_table(context: ImportContext) -> list[str]:
     exceptions |= _list_recorded_firewall_objects(context, view)
 
     notes = [import_message("exclusive_tables")]
-    collected = {name for node in context.nodes for name in node.lines[HOST_TABLE]}
+    collected = {*node.lines[HOST_TABLE] for node in context.nodes}
     host_tables = [table for name, table in _HOST_TABLES.items() if name in collected]
     # Facts from an older probe lack the records of applied settings, and their logins are not made exclusive.
     if all(node.has_records for node in context.nodes):
@@ -117,7 +117,7 @@ def _except_recorded_objects(context: ImportContext) -> list[str]:
 
 def _list_recorded_names(context: ImportContext) -> set[str]:
     """Return the names of all objects that a script has described."""
-    return {name for facts in context.nodes for name in facts.lines["described-access"]}
+    return {*facts.lines["described-access"] for facts in context.nodes}
 
 
 def _list_recorded_firewall_objects(context: ImportContext, view: View) -> set[str]:

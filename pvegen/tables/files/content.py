@@ -9,6 +9,7 @@ digits is a byte, and a backslash at the end of a line removes its newline.
 import base64
 import re
 from typing import NamedTuple
+lazy import unicodedata
 
 # The shell function is_text has the same rule.
 _BINARY = re.compile(rb"[\x00-\x08\x0e-\x1a\x1c-\x1f]")
@@ -54,8 +55,6 @@ def encode_content(data: bytes) -> EncodedContent:
 
 def _escape_unprintable(found: re.Match[str]) -> str:
     """Return a character, or the escapes for its bytes if a reviewer might not see it."""
-    import unicodedata
-
     # Newer characters are always escaped, so that the script does not depend on the version of Python.
     character = found[0]
     is_in_unicode_3_2 = unicodedata.ucd_3_2_0.category(character) != "Cn"

@@ -52,7 +52,7 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
         values["has_banner_conflict"] = "pvebanner" not in stopped
 
     # The built-in snippet does not read this template value, but a site's copy of it may.
-    owners = {name for file in files for name in (file.owner, file.group)}
+    owners = {*(file.owner, file.group) for file in files}
     accounts = select_node_entries(view.description.account, node.name, "name")
     values["accounts"] = " ".join(account.name for account in accounts if account.name in owners)
 
@@ -98,7 +98,7 @@ def _plan_files(files: list[File], target: Target, placeholders: dict[str, str])
 def _plan_secret_values(planned: list[dict[str, Any]]) -> list[dict[str, Any]]:
     """Return each secret value of a node, with the first step that uses it, and its files that have a validator."""
     values = []
-    for name in sorted({name for file in planned for name in file["values"]}):
+    for name in sorted({*file["values"] for file in planned}):
         files = [file for file in planned if name in file["values"]]
         first_step = "apt_files" if any(file["step"] == "apt_files" for file in files) else "files"
         values.append({"name": name, "step": first_step, "validated": [file for file in files if file["validate"]]})
@@ -116,7 +116,7 @@ def _plan_values(snippet: str, files: list[File], view: View, target: Target, no
         "secret_values": _plan_secret_values(node_files),
         "validated": {program: _list_validated_files(planned, program) for program in ("sshd", "sudo")},
         "removed_sshd_files": [path for path in absent_paths if get_validating_program(path) == "sshd"],
-        "kept": [key for file in files for key in _list_record_keys(file)],
+        "kept": [*_list_record_keys(file) for file in files],
         # Only plan_files sets these.
         "accounts": "",
         "has_banner_conflict": False,

@@ -33,7 +33,7 @@ _BEFORE_PERCENT = re.compile(rb"(?:[^\\%]|\\.)*+(?=%)")
 def check_files_are_read(context: CheckContext) -> None:
     """Check the name, mode, owner and text of each whole file against the rules of its folder."""
     files = context.description.file
-    named_paths = {path for file in files for path in _list_named_paths(file)}
+    named_paths = {*_list_named_paths(file) for file in files}
     is_debian = context.target is not None and context.target.release["package_manager"] != "rpm"
 
     for number, file in enumerate(files):

@@ -145,7 +145,7 @@ def _check_blacklist(context: CheckContext, members: list[_Member]) -> None:
     for node in context.view.nodes:
         if not context.is_valid(node.path):
             continue
-        addresses = [address for network in networks for address in find_addresses_in_network(node, network)]
+        addresses = [*find_addresses_in_network(node, network) for network in networks]
         for address in filter(None, (node.host_address, *addresses)):
             deciding = next((member for member in smallest_first if address in member.network), None)
             if deciding and not deciding.text.startswith("!"):

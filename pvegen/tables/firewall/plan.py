@@ -324,8 +324,8 @@ def _list_ceph_rules(view: View) -> Iterator[_PortRule]:
             yield from (_make_rule(source=network, protocol="tcp", ports=ports) for ports in CEPH_PORTS)
         return
 
-    interfaces = [interface for node in view.nodes for interface in node.interfaces]
-    addresses = [address for interface in interfaces for address in interface.first_addresses]
+    interfaces = [*node.interfaces for node in view.nodes]
+    addresses = [*interface.first_addresses for interface in interfaces]
     storages = view.description.storage
     monitors = {monitor.partition(":")[0] for storage in storages for monitor in storage.monhost}
     uses_local_ceph = any(storage.type in ("rbd", "cephfs") and not storage.monhost for storage in storages)

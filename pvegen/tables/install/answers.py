@@ -2,6 +2,8 @@
 
 from typing import Any, NamedTuple
 
+lazy import tomli_w
+
 from pvegen.describe.checks.names import is_installer_timezone
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.tables.install.derivation import LVM, Installation, derive_installation, list_pinned_names
@@ -20,8 +22,6 @@ class RootLogin(NamedTuple):
 
 def render_answer_file(view: View, target: Target, node: NodeView, login: RootLogin) -> str:
     """Returns the text of one node's answer file."""
-    import tomli_w
-
     settings = derive_installation(view, node)
     # Section names and udev properties are spelled the same in all installer versions.
     sections = {

@@ -152,7 +152,7 @@ def _cuts_network(node: NodeView, key: str, value: str) -> bool:
         return value == "8" and scope in ("all", "default", *with_address)
 
     # These are paths below /proc/sys, in which "." and "/" have the opposite roles.
-    needed_paths = {path for interface in node.interfaces for path in list_forwarding_sysctls(node, interface)}
+    needed_paths = {*list_forwarding_sysctls(node, interface) for interface in node.interfaces}
     interface_names = [interface.name for interface in node.interfaces]
     if name == "forwarding" and scope in ("default", *interface_names):
         return value == "0" and key.startswith("net.ipv4.") and "net/ipv4/ip_forward" in needed_paths

@@ -43,7 +43,7 @@ def list_skipped_settings(nodes: Sequence[Facts], table: str) -> list[str]:
     """Returns a comment for each reason why the probe has skipped settings of this table."""
     comments = []
     for reason, message in _SKIPPED.items():
-        names = {name for facts in nodes for name in facts.lines[f"{table}-{reason}"]}
+        names = {*facts.lines[f"{table}-{reason}"] for facts in nodes}
         if names:
             comments.append(import_message(message, names=", ".join(sorted(names))))
     return comments

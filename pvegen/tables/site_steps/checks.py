@@ -20,6 +20,8 @@ from pvegen.support import textfile
 from pvegen.tables.site_steps.calls import find_missing_tests, list_called_names, list_read_only_calls
 from pvegen.tables.site_steps.commands import CommandRules
 from pvegen.tables.site_steps.model import SHELL_PREFIX, SiteStep
+lazy from pvegen.shell.layout import list_shared_functions
+lazy from pvegen.support.spelling import find_closest_match
 
 # The special built-in commands of POSIX that change the whole shell, and the regular ones that do.
 _SHELL_WIDE_COMMANDS = frozenset({"alias", "cd", "exec", "exit", "set", "trap", "ulimit", "umask"})
@@ -140,8 +142,6 @@ def _find_faults(outline: Outline, rules: CommandRules) -> Iterator[_Fault]:
 
 def _find_internal_calls(outline: Outline) -> list[tuple[int, str]]:
     """Return the line and the name of each call of a function of ours that is not documented."""
-    from pvegen.shell.layout import list_shared_functions
-
     allowed = {*DOCUMENTED_FUNCTIONS, *PLAN_PREFIXES, *(function.name for function in outline.functions)}
     calls = {(line, name) for line, name in list_called_names(outline) if name not in allowed}
     return sorted(
@@ -151,8 +151,6 @@ def _find_internal_calls(outline: Outline) -> list[tuple[int, str]]:
 
 def _suggest_function(name: str) -> str:
     """Return the documented function with a similar name, or else the general one for that purpose."""
-    from pvegen.support.spelling import find_closest_match
-
     prefix = name.partition("_")[0]
     general = prefix if prefix in ("need", "expect") else "want_state"
     return find_closest_match(name, DOCUMENTED_FUNCTIONS, likeness=0.8) or general

@@ -72,5 +72,5 @@ def _list_managed_units(context: CheckContext) -> list[str]:
     units = ["pvegen-*"]
     if target := context.target:
         units += [*target.time["services"], target.ssh["unit"]]
-        units += [unit for part in ("before", "cluster", "boot", "after", "onboot") for unit in target.services[part]]
+        units += [*target.services[part] for part in ("before", "cluster", "boot", "after", "onboot")]
     return [unit for unit in units if unit not in OPTIONAL_UNITS]
