@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e2b79506facd3051773ae3ce5eb312b77128bf31030f7662a73cf8650c400ba7'
+digest='b169d2f8eb64c1effb3f96f6f820874d2e86c4735da78add30ff0ef8ad54761c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -5205,7 +5205,7 @@ print_object_values() {
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 4711fbc9fb36b8cd511861fd9f04fd10588bab9e3afabc3c66cf75b343133698
+# CHAPTER orphaned-guests 2391326ff4255547fbe5fd2a488d8af0d32bf420e96c053aeff77bb5484ad3e6
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -5273,7 +5273,7 @@ print_orphan_move() {
     if [ -z "$orphan_resource" ] && has_onboot_option "$1" && ! is_ha_guest "$orphan_id"; then
         orphan_command="$orphan_command && $(get_guest_tool "$1") start $orphan_id"
     fi
-    orphan_move="make sure that no other machine still runs it. For lost disks, see docs/cluster.md. To move it, run on $orphan_target: $orphan_command"
+    orphan_move="make sure that no other machine still runs it. For lost disks, see docs/dead-cluster.md. To move it, run on $orphan_target: $orphan_command"
     if [ -n "$orphan_resource" ]; then
         orphan_move="$orphan_move. After that, to start it under HA: ha-manager set $orphan_resource --state started"
     fi
@@ -5305,7 +5305,7 @@ END
         replica_move=$(print_orphan_move "$1" "$replica_node")
         printf '%s\n' "move it to its replica, because its disks are lost. $replica_age Before you restore a backup instead, protect the replica with: $job_stop. For the move, $replica_move"
     else
-        printf '%s\n' "it has lost $lost_names, but its other disks have survived. $replica_age A move to the replica would overwrite those disks, and a restore would delete the replica. See docs/cluster.md, and first run: $job_stop"
+        printf '%s\n' "it has lost $lost_names, but its other disks have survived. $replica_age A move to the replica would overwrite those disks, and a restore would delete the replica. See docs/dead-cluster.md, and first run: $job_stop"
     fi
 }
 
@@ -6285,7 +6285,7 @@ does_sshd_listen() {
 
 # ---------------------------------------------------------------------------
 # The paths to the SAN devices below the enabled storages. Proxmox VE calls a storage active while one path works.
-# CHAPTER san-paths ba7ddda670c1c2ed11039739b9d795da285e0d1bc50ef61751d2c6c3ef03d792
+# CHAPTER san-paths 62a9e0ea674bdacb9ef30db5473146368f068b7401e1ea109b78d06e6e4273db
 
 # expect_san_paths: reports each such device that has a failed path, or fewer paths than it had or should have.
 expect_san_paths() {
@@ -6313,7 +6313,7 @@ END
 # print_path_advice: prints the advice for the current device. A path that is absent has no fault to name.
 print_path_advice() {
     case $path_faults in *'without multipath'*)
-        printf '%s\n' "LVM has activated volumes of $san_storages on a single path, before multipath could claim it. Follow \"Fibre Channel\" in docs/san.md, check that /etc/multipath.conf admits the LUN, and reboot the node."
+        printf '%s\n' "LVM has activated volumes of $san_storages on a single path, before multipath could claim it. Follow \"Fibre Channel\" in docs/storage.md, check that /etc/multipath.conf admits the LUN, and reboot the node."
         return 0
         ;;
     esac

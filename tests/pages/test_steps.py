@@ -1,13 +1,12 @@
-"""Applies each recipe of docs/steps.md on a node."""
+"""Applies each recipe for custom steps in docs/files.md on a node."""
 
 from __future__ import annotations
 
 import pytest
-from scripts.support import ROOT
+from helpers.manual import read_section
 
 from .runner import Host, PageRunner, PageWorkstation
 
-PAGE = ROOT / "docs" / "steps.md"
 OTHER_RECIPES = """
 [[step]]
 name = "hardware"
@@ -33,7 +32,7 @@ def run(host: Host, command: str, status: int = 0) -> str:
 @pytest.mark.sandbox
 @pytest.mark.needs("ssh-keygen")
 def test_recipes_do_what_the_page_says(page_workstation: PageWorkstation, nodes: dict[str, Host]) -> None:
-    PageRunner(page_workstation, nodes.__getitem__).page(PAGE.read_text("utf-8"))
+    PageRunner(page_workstation, nodes.__getitem__).page(read_section("files", "Write your own steps"))
     node = nodes["pve1"]
     description = page_workstation.get("cluster.toml").decode()
     page_workstation.put("cluster.toml", (description + OTHER_RECIPES).encode())

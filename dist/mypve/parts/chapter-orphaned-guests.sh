@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 4711fbc9fb36b8cd511861fd9f04fd10588bab9e3afabc3c66cf75b343133698
+# CHAPTER orphaned-guests 2391326ff4255547fbe5fd2a488d8af0d32bf420e96c053aeff77bb5484ad3e6
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
@@ -69,7 +69,7 @@ print_orphan_move() {
     if [ -z "$orphan_resource" ] && has_onboot_option "$1" && ! is_ha_guest "$orphan_id"; then
         orphan_command="$orphan_command && $(get_guest_tool "$1") start $orphan_id"
     fi
-    orphan_move="make sure that no other machine still runs it. For lost disks, see docs/cluster.md. To move it, run on $orphan_target: $orphan_command"
+    orphan_move="make sure that no other machine still runs it. For lost disks, see docs/dead-cluster.md. To move it, run on $orphan_target: $orphan_command"
     if [ -n "$orphan_resource" ]; then
         orphan_move="$orphan_move. After that, to start it under HA: ha-manager set $orphan_resource --state started"
     fi
@@ -101,7 +101,7 @@ END
         replica_move=$(print_orphan_move "$1" "$replica_node")
         printf '%s\n' "move it to its replica, because its disks are lost. $replica_age Before you restore a backup instead, protect the replica with: $job_stop. For the move, $replica_move"
     else
-        printf '%s\n' "it has lost $lost_names, but its other disks have survived. $replica_age A move to the replica would overwrite those disks, and a restore would delete the replica. See docs/cluster.md, and first run: $job_stop"
+        printf '%s\n' "it has lost $lost_names, but its other disks have survived. $replica_age A move to the replica would overwrite those disks, and a restore would delete the replica. See docs/dead-cluster.md, and first run: $job_stop"
     fi
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e2b79506facd3051773ae3ce5eb312b77128bf31030f7662a73cf8650c400ba7'
+digest='b169d2f8eb64c1effb3f96f6f820874d2e86c4735da78add30ff0ef8ad54761c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

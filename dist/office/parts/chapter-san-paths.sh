@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The paths to the SAN devices below the enabled storages. Proxmox VE calls a storage active while one path works.
-# CHAPTER san-paths ba7ddda670c1c2ed11039739b9d795da285e0d1bc50ef61751d2c6c3ef03d792
+# CHAPTER san-paths 62a9e0ea674bdacb9ef30db5473146368f068b7401e1ea109b78d06e6e4273db
 
 # expect_san_paths: reports each such device that has a failed path, or fewer paths than it had or should have.
 expect_san_paths() {
@@ -28,7 +28,7 @@ END
 # print_path_advice: prints the advice for the current device. A path that is absent has no fault to name.
 print_path_advice() {
     case $path_faults in *'without multipath'*)
-        printf '%s\n' "LVM has activated volumes of $san_storages on a single path, before multipath could claim it. Follow \"Fibre Channel\" in docs/san.md, check that /etc/multipath.conf admits the LUN, and reboot the node."
+        printf '%s\n' "LVM has activated volumes of $san_storages on a single path, before multipath could claim it. Follow \"Fibre Channel\" in docs/storage.md, check that /etc/multipath.conf admits the LUN, and reboot the node."
         return 0
         ;;
     esac

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f9c3bd88496aede04a592da905a9bfd397e829ce29ae2883d01d03b173a94fb2'
+digest='9343e8387fb465467058dbeffff153455eb99b5b8037d8495e87612239f3440b'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2de4dfc5f735d4af589bae6e10a0bccec7c00b211f36f4caeffc3bf5fcd83a48'
+digest='0095792bb9be166e713f9838e3f0b0579225e5a0b6d3520a7ca31b788c5737f5'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

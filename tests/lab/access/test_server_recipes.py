@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 from helpers.account_support import format_table
+from helpers.manual import DOCS, read_section, replace_section
 from pages.runner import PASSWORD, PageRunner, PageWorkstation, compare
 from sandbox.holder import Holder
-from scripts.support import ROOT
 
 from lab import backup_server
 from lab.cluster import Lab
@@ -63,10 +63,11 @@ class Reader(PageWorkstation):
 
 def test_the_ldap_recipe_leads_to_a_login_and_survives_deletions_by_a_sync(tmp_path: Path, renew: bool) -> None:
     with LdapLab(START) as nodes:
-        node, page = nodes["pve1"], ROOT / "docs" / "ldap.md"
+        node, heading = nodes["pve1"], "Log in with LDAP or Active Directory"
         start_ldap_server(node, PASSWORD)
         reader = Reader(nodes, tmp_path)
-        compare(page, reader.follow(page.read_text("utf-8")), renew, RENEWING_COMMAND)
+        shown = reader.follow(read_section("users", heading))
+        compare(DOCS / "users.md", replace_section("users", heading, shown), renew, RENEWING_COMMAND)
         assert "Permissions.Modify" in reader.list_privileges("ivan@corp")
         assert reader.list_privileges("olga@corp") == []
 
@@ -91,8 +92,8 @@ def test_the_ldap_recipe_leads_to_a_login_and_survives_deletions_by_a_sync(tmp_p
 def test_the_backup_server_recipe_creates_an_active_storage_and_its_job(
     lab: MakeLab, tmp_path: Path, renew: bool
 ) -> None:
-    nodes, page, certificate = lab(START), ROOT / "docs" / "storage.md", tmp_path / "server.pem"
-    text, fingerprint = page.read_text("utf-8"), backup_server.create_certificate(certificate)
+    nodes, heading, certificate = lab(START), "Proxmox Backup Server", tmp_path / "server.pem"
+    text, fingerprint = read_section("storage", heading), backup_server.create_certificate(certificate)
     [example] = re.findall(r'fingerprint = "(.*)"', text)
     reader = Reader(nodes, tmp_path)
     nodes["pve1"].put(backup_server.CLIENT_PATH, backup_server.CLIENT, 0o755)
@@ -102,4 +103,5 @@ def test_the_backup_server_recipe_creates_an_active_storage_and_its_job(
         shown = reader.follow(text.replace(example, fingerprint))
         assert " active " in nodes["pve1"].run("pvesm status --storage pbs").check().stdout
     assert "storage pbs" in nodes["pve1"].read("/etc/pve/jobs.cfg")
-    compare(page, shown.replace(fingerprint, example), renew, RENEWING_COMMAND)
+    now = replace_section("storage", heading, shown.replace(fingerprint, example))
+    compare(DOCS / "storage.md", now, renew, RENEWING_COMMAND)

@@ -1,4 +1,4 @@
-"""docs/san.md with real open-iscsi, multipath and Proxmox VE, in a virtual machine (docs/development/lab-vm.md).
+"""The SAN recipe with real open-iscsi, multipath and Proxmox VE, in a virtual machine (docs/development/lab-vm.md).
 
 The tests run in order on one node. tests/shell/health/test_san_paths.py has the same verdicts on text.
 Proxmox VE's daemons are too slow under emulation, so their steps are left out, and `pvesm status` activates the storages
@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator
 
 import pytest
-from helpers import workstation
+from helpers.manual import read_section
 from scripts import support
 from scripts.support import Run
 from scripts.tap import parse
@@ -25,7 +25,7 @@ from pvegen.targets import get_builtin_targets, load_builtin_target
 
 pytestmark = [pytest.mark.vm, pytest.mark.real, pytest.mark.xdist_group("san")]
 
-GUIDE = (workstation.ROOT / "docs/san.md").read_text("utf-8")
+GUIDE = read_section("storage", "Use a SAN")
 CONNECTION, STORAGE = re.findall(r"(?s)```toml\n(.*?)```", GUIDE)
 (VGCREATE,) = re.findall(r"(?m)^vgcreate .*", GUIDE)
 WWID = VGCREATE.rpartition("/")[2]

@@ -101,7 +101,7 @@ def test_an_unreachable_node_is_not_told_to_leave(user: User) -> None:
     user.host.get_node_folder("pve3").rename(user.host.folder / "off")
     result = user.type("apply --yes")
     assert result.status == 1 and not get_change_script(user).exists()
-    assert any('"Replace a dead boot disk" in docs/cluster.md' in line for line in result.lines)
+    assert any('"Replace a dead boot disk" in docs/dead-cluster.md' in line for line in result.lines)
 
 
 @pytest.mark.parametrize("command", ["apply --yes", "plan", "run apply"])

@@ -4,23 +4,26 @@ from __future__ import annotations
 
 import re
 import tomllib
-from pathlib import Path
 from typing import Any
 
 import pytest
 import tomli_w
+from helpers.manual import DOCS, read_section
 
 from pvegen import targets
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description_text
 
-DOCS = Path(__file__).parents[3] / "docs"
 PUBLIC_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHF5Lgg722VWGQDaNnrN6cP5vUV5OotiuEA5g0Qz7x0w you@workstation"
 
 
 def read_examples(page: str) -> list[dict[str, Any]]:
-    blocks = re.findall(r"(?ms)^```toml\n(.*?)^```$", (DOCS / page).read_text("utf-8"))
-    assert blocks, page
+    return parse_examples((DOCS / page).read_text("utf-8"))
+
+
+def parse_examples(text: str) -> list[dict[str, Any]]:
+    blocks = re.findall(r"(?ms)^```toml\n(.*?)^```$", text)
+    assert blocks, text
     return [tomllib.loads(block.replace("YOUR_PUBLIC_KEY", PUBLIC_KEY)) for block in blocks]
 
 
@@ -46,15 +49,22 @@ def test_network_examples_compose_on_every_target(page: str, target: str) -> Non
 
 
 @pytest.mark.not_quick
-@pytest.mark.parametrize("page", ["accounts", "host", "kernel", "mail", "storage"])
+@pytest.mark.parametrize("page", ["host", "storage"])
 def test_each_example_composes_by_itself(page: str) -> None:
     for example in read_examples(f"{page}.md"):
+        if "files/" not in str(example):  # the round trip provides the source files of the others
+            assert_composes(example, "pve-9")
+
+
+@pytest.mark.not_quick
+def test_each_ssh_example_composes_by_itself() -> None:
+    for example in parse_examples(read_section("users", "Give SSH access")):
         assert_composes(example, "pve-9")
 
 
 @pytest.mark.not_quick
 def test_san_examples_compose_into_one_cluster() -> None:
-    connection, volume_group = read_examples("san.md")
+    connection, volume_group = parse_examples(read_section("storage", "Use a SAN"))
     connection["storage"] += volume_group["storage"]
     assert_composes(connection | {"format": 3, "network": {"nic": "eno1"}}, "pve-9")
 

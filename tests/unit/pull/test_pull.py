@@ -504,10 +504,10 @@ def test_the_number_of_parses_does_not_grow_with_the_changes(tmp_path: Path, mon
     assert count_long_parses(3) == count_long_parses(6)
 
 
-def test_the_reference_names_every_table_that_is_not_compared() -> None:
-    [row] = [line for line in (ROOT / "docs/reference/pull.md").read_text().splitlines() if "| Not compared" in line]
+def test_the_guide_names_every_table_that_is_not_compared() -> None:
+    rows = (ROOT / "docs/watch.md").read_text().partition("| Not compared |\n")[2].partition("\n\n")[0]
     tables = {name for name, key in Description.KEYS.items() if isinstance(key.kind, type | MapOf)}
-    assert tables - {name.partition(".")[0] for name in load_rules()} <= set(re.findall(r"`\[+(\w+)\]", row))
+    assert tables - {name.partition(".")[0] for name in load_rules()} <= set(re.findall(r"`\[+(\w+)\]", rows))
 
 
 def test_lines_of_user_cfg_without_a_name_are_ignored(tmp_path: Path) -> None:

@@ -49,7 +49,7 @@ def test_every_step_function_and_message_is_fully_explained() -> None:
 
 
 def test_the_guide_explains_every_documented_function() -> None:
-    named = set(re.findall(r"`(\w+)[` ]", (ROOT / "docs" / "steps.md").read_text("utf-8")))
+    named = set(re.findall(r"`(\w+)[` ]", (ROOT / "docs" / "files.md").read_text("utf-8")))
     assert {*DOCUMENTED_FUNCTIONS, *PLAN_PREFIXES} - named == set()
 
 

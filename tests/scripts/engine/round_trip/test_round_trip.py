@@ -18,7 +18,7 @@ from .entries import Entry, list_entries
 from .site import open_site
 from .state import STAYS, filter_unexplained, list_differences, read_state
 
-IN_CI = ("mail/add-a-mail-relay", "packages/company-ca")
+IN_CI = ("host/add-a-mail-relay", "host/company-ca")
 ENTRIES = [
     pytest.param(entry, id=entry.name, marks=pytest.mark.ci if entry.name in IN_CI else pytest.mark.weekly)
     for entry in list_entries()
