@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6616b55cbb1f2e8dcfb9bd0dbbbe3b1e0e1b8e910d55c7ec0ed2daf16e5745ee'
+digest='c640da0850e1795cf60da03bfc37742d97c53f3f4e14ad4ec33250776a8d4e72'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6590,7 +6590,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 789595a194cc341187f656d5ffd7cb81afc9eb409003f02e3b2278d152f86ce2
+# RUNTIME 0.17.0 etcnet ebc1db0dea602cbd242a54bf5a7369b35106d7aa67e8b8bc00b144afdfca7f12
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9370,7 +9370,7 @@ conclude_apply() {
 # describe_applied: prints what an apply has done, and what is left. $then_join is a further sentence if other nodes
 # have yet to join.
 describe_applied() {
-    if [ -n "${first_warned_fault:-}" ]; then printf '%s ' "The changes were made, but a fault remains: $first_warned_fault."; fi
+    if [ -n "${first_warned_fault:-}" ]; then printf '%s ' "Apply has finished, but a fault remains: $first_warned_fault."; fi
     if [ "$changes_left" != 0 ]; then
         printf '%s\n' "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
     elif [ -n "${first_warned_fault:-}" ]; then
@@ -10592,9 +10592,14 @@ log_command() {
     command_text=$(as_typed "$@")
     case $1 in in_utf8 | with_[a-z_]* | show_token) command_text=${command_text#"$1 "} ;; esac
     if [ "$1" = in_utf8 ]; then command_text=$(decode_escapes "$command_text"); fi
-    # A command with a timeout is expected to be slow.
-    case $command_text in 'timeout '*) announce_progress "$command_text" && return 0 ;; esac
     note "+ $command_text"
+    # A command with a timeout is expected to be slow. On a screen, that word would read like an error.
+    case $command_text in 'timeout '*)
+        command_text=$(printf '%s\n' "$command_text" | sed -E '1s/^timeout( --foreground| -[ks] [^ ]+)* [^ ]+ //')
+        announce_progress "running: $command_text"
+        return 0
+        ;;
+    esac
     if [ -t 1 ]; then announce_if_slow "$command_text" "$command_file" 9>&- & fi
 }
 
@@ -13803,7 +13808,7 @@ verify_and_end_ask() {
     elif [ "$ask_status" != 0 ]; then
         ask_findings=$(summarize_findings "$verify_receipt" 2>/dev/null)
         if [ -n "$ask_findings" ]; then
-            print_wrapped "The changes were made, but the node is not complete: $ask_findings."
+            print_wrapped "Apply has finished, but the node is not complete: $ask_findings."
         else
             print_wrapped 'The node is not complete; see above.'
         fi
@@ -13981,7 +13986,8 @@ awk_console_plans='
 # --- console/plans.awk
 # Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
 # is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
-# The environment has the texts, as text_NAME. Only the marks of a change decide its section.
+# The environment has the texts, as text_NAME, and as automated_command the command of a manual task that the caller
+# will do itself. Only the marks of a change decide its section.
 #
 # Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
 
@@ -13990,6 +13996,7 @@ FNR == 1 { finish_plan(); PlanCount++ }
 /^change / { begin_change(); next }
 Step != "" { read_detail(); next }
 /^node / { Node = $2; AllNodes = AllNodes ", " Node }
+/^manual / && ENVIRON["automated_command"] != "" && index($0, ENVIRON["automated_command"]) { next }
 # A prompt takes the place of this command.
 /^manual / && sub(/.* sh [^ ]+[.]sh secret /, "") { add_item("secret", "", $1); next }
 /^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
@@ -14299,10 +14306,10 @@ format_plan_question() {
     printf '%s\n' "$plan_question"
 }
 
-# page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
-# starts a new page unless it fits on the present one. Fails if the user cancels.
+# page_rows SKIPPABLE REQUIRED [FREE-ROWS]: prints both texts, and pauses before an unread row would leave the screen.
+# The second starts a new page unless it fits on the present one. Fails if the user cancels.
 page_rows() {
-    page_size=$(($(get_screen_size rows) - 1))
+    page_size=$(($(get_screen_size rows) - ${3:-1}))
     required_count=$(printf '%s\n' "$2" | wc -l)
     unread_rows=$1
     while [ -n "$unread_rows" ]; do
@@ -20665,6 +20672,18 @@ has_received_token() {
 # is-for-now or is-for-reboot (not started), is-trying, and then is-kept or is-restored. "must-answer" lists the
 # addresses that are tested, "missing" what the test lacked, and "not-back" what a revert could not restore.
 
+# warn_of_network_change: gives check, and so a plan, what the administrator must know before approving the change. A
+# warning does not bind apply, so the plan stays valid if the administrator follows its advice.
+warn_of_network_change() {
+    if [ "$(print_test_seconds)" -lt "$confirm_within" ]; then note_warning 'HA is active, and its watchdog resets a node that loses the cluster for a minute. The new network therefore has only 30 s to pass its test. To allow more time, first run: systemctl stop pve-ha-lrm pve-ha-crm; start both again afterwards.'; fi
+    if [ "$activate" = reboot ]; then note_warning 'apply stops after it has prepared the new network. Reboot, then run apply again for the remaining steps.'; fi
+}
+
+# warn_of_cancelled_network_change: does the same for a change that another script has scheduled for the next boot.
+warn_of_cancelled_network_change() {
+    if [ -e "$switch/is-for-reboot" ] && ! is_own_network_change; then note_warning 'apply cancels the network change that an earlier run scheduled for the next boot.'; fi
+}
+
 # announce_network_change LOGIN-ADDRESS SECONDS: prints what the administrator must know before the network changes.
 announce_network_change() {
     if [ "$2" -lt "$confirm_within" ]; then announce 'HA is active, and its watchdog resets a node that loses the cluster for a minute. The new network therefore has only 30 s to pass its test. To allow more time, first run: systemctl stop pve-ha-lrm pve-ha-crm; start both again afterwards.'; fi
@@ -21864,13 +21883,17 @@ does_running_network_differ() {
 # want_switched_network: reports or corrects the differences that need_switchable_network has found.
 want_switched_network() {
     if [ "$call" != apply ] && [ -e "$switch" ]; then report_earlier_network_change; fi
+    if is_checking; then warn_of_cancelled_network_change; fi
     # If only the files differ and guests are connected, the files are written without a network change. That does not
     # work for name servers, which take effect only through one.
     if [ -n "${servers_lack:-}" ]; then guests=''; fi
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi # in apply, switch_over writes them
         if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
-        if [ "$call" = check ]; then predict_network; fi
+        if [ "$call" = check ]; then
+            warn_of_network_change
+            predict_network
+        fi
         # The conditions of host steps are judged again: udev's answers depend on MAC addresses, which a bond replaces.
         # shellcheck disable=SC2034 # only the code for host tables reads it
         judged_inputs=''
@@ -22038,7 +22061,12 @@ is_first_network_change() {
 # waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
 waits_for_boot() {
     if [ "$call" != apply ]; then return 1; fi
-    ! comes_to bridge || grep -q -x -e "digest='$digest'" "$switch/script.sh"
+    ! comes_to bridge || is_own_network_change
+}
+
+# is_own_network_change: returns whether this script has prepared the change in $switch.
+is_own_network_change() {
+    grep -q -x -e "digest='$digest'" "$switch/script.sh"
 }
 
 # stage_described_files: stages each network file that differs from the description.

@@ -13,9 +13,13 @@ print_findings() {
     if [ -n "$findings" ]; then show_rows "$(print_wrapped "$findings")"; fi
 }
 
-# show_rows TEXT: pages it, unless the run is unattended.
+# show_rows TEXT: pages it, unless the run is unattended. A third of the screen stays free for the run's last lines.
 show_rows() {
-    if has_terminal && [ -z "$yes" ]; then page_rows '' "$1"; else printf '%s\n' "$1"; fi
+    if has_terminal && [ -z "$yes" ]; then
+        page_rows '' "$1" $(($(get_screen_size rows) / 3))
+    else
+        printf '%s\n' "$1"
+    fi
 }
 
 # count_changes <TAP

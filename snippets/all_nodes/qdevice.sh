@@ -12,6 +12,8 @@ log_in_to_qdevice_host() {
     print_wrapped "Logging in to the QDevice host at $qdevice_address ..."
     if open_qdevice_login && check_qdevice_host; then
         true >"$results/qdevice-ready"
+        # The node has planned without that login, so it lists the setup as a manual task too.
+        export automated_command='pvecm qdevice setup'
     else
         print_wrapped 'This run cannot set up the QDevice. Fix its host, and run this command again.'
     fi
@@ -48,6 +50,7 @@ admit_to_qdevice_host() {
     exchange_qdevice_keys "$1" 2>"$results/error" 7>&- ||
         fail_on_node "$1" "its key cannot be authorized on the QDevice host: $(print_last_error)"
     rm -f "$results/qdevice-ready"
+    unset automated_command
 }
 
 # exchange_qdevice_keys NODE

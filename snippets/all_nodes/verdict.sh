@@ -39,7 +39,7 @@ conclude_from_receipts() {
     next_step=${age_notice:-$(advise_next_apply)}
     if [ "$call" = apply ]; then
         verify_findings=$(with_results receipt "$failed_nodes" summarize_findings)
-        conclude 4 "The changes were made, but something is left to do on $(join_words "$failed_nodes"): ${verify_findings:-see above}." \
+        conclude 4 "Apply has finished, but something is left to do on $(join_words "$failed_nodes"): ${verify_findings:-see above}." \
             "$next_step"
     fi
     conclude 4 "Something is left to do on: $(join_words "$failed_nodes")." "$next_step"

@@ -98,10 +98,10 @@ format_plan_question() {
     printf '%s\n' "$plan_question"
 }
 
-# page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
-# starts a new page unless it fits on the present one. Fails if the user cancels.
+# page_rows SKIPPABLE REQUIRED [FREE-ROWS]: prints both texts, and pauses before an unread row would leave the screen.
+# The second starts a new page unless it fits on the present one. Fails if the user cancels.
 page_rows() {
-    page_size=$(($(get_screen_size rows) - 1))
+    page_size=$(($(get_screen_size rows) - ${3:-1}))
     required_count=$(printf '%s\n' "$2" | wc -l)
     unread_rows=$1
     while [ -n "$unread_rows" ]; do

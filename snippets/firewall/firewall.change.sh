@@ -86,16 +86,26 @@ try_firewall() {
             return 0
         fi
     fi
+    lost_members=$(describe_lost_members) # after the revert they may be back
     # After a confirmation, "pending" is gone. This then does nothing, and the merged files stay.
     request_firewall_revert
     if ! wait_for {{ m("firewall.reverted") }} 120 is_firewall_trial_over; then
-        run_output={{ m("firewall.not_reverted") }}
+        run_output=$lost_members{{ m("firewall.not_reverted") }}
         return 1
     fi
     if has_merged_firewall_files; then return 0; fi
     # "pvegen run" needs a new login to fetch the receipt.
     within 30 has_loaded_rules
+    run_output=$lost_members$run_output
     return 1
+}
+
+# describe_lost_members: prints a sentence and a space if members have gone offline since the trial began.
+describe_lost_members() {
+    lost_names=$(list_member_nodes offline | while read -r offline_peer; do
+        if is_word "$offline_peer" "$guarded_nodes"; then printf '%s\n' "$offline_peer"; fi
+    done | paste -s -d ' ' -)
+    if [ -n "$lost_names" ]; then printf '%s ' {{ m("firewall.went_offline", nodes=v("$lost_names")) }}; fi
 }
 
 {!# With makes=yes, all members are asked. The status 255, an unreachable member, does not count as a failure. #!}
@@ -104,10 +114,7 @@ try_firewall() {
 prepare_firewall_login_test() {
     not_running=$(makes=yes list_failing_nodes 'systemctl is-active pve-firewall' 255)
     if [ -n "$not_running" ]; then stop {{ m("firewall.off", nodes=v("${not_running% }")) }} {{ m("firewall.off_do") }}; fi
-    nftables=$(list_nftables_nodes)
-    if [ -n "$nftables" ]; then
-        note "also: "{{ m("firewall.nftables", nodes=v("$nftables")) }}' '{{ m("firewall.nftables_do") }}
-    fi
+    for_each_line note "$(describe_nftables_risk | sed 's/^/also: /')"
     if is_firewall_confirmed_here; then find_member_logins; fi
 }
 

@@ -130,6 +130,7 @@ postpone_firewall_trial() {
 request_firewall_change() {
     if [ -n "$is_removing" ]; then for_each_line request_firewall_removal "$(list_firewall_records undescribed)"; fi
     warn_of_rule_order
+    warn_of_firewall_trial
     firewall_action={{ m("firewall.to_write") }}
     if [ "$new_enable" = 1 ]; then firewall_action={{ m("firewall.to_try") }}; fi
     if [ -z "$new_enable" ] && needs_firewall_trial; then firewall_action={{ m("firewall.to_try_rules") }}; fi

@@ -22,6 +22,21 @@ needs_firewall_trial() {
     printf '%s\n' "$firewall_records" 2>/dev/null | grep -q -x -e risky
 }
 
+# warn_of_firewall_trial: gives check, and so a plan, the limits of the trial of the merged files.
+warn_of_firewall_trial() {
+    if ! is_checking || is_cluster_state_unknown || ! needs_firewall_trial; then return 0; fi
+    for_each_line note_warning "$(describe_nftables_risk)"
+    offline_peers=$(list_member_nodes offline | paste -s -d ' ' -)
+    if [ -n "$offline_peers" ]; then note_warning {{ m("firewall.unguarded", nodes=v("$offline_peers")) }}; fi
+}
+
+# describe_nftables_risk: prints a sentence if a node's guard could not let corosync past the new rules.
+describe_nftables_risk() {
+    nftables=$(list_nftables_nodes)
+    if [ -z "$nftables" ]; then return 0; fi
+    printf '%s %s\n' {{ m("firewall.nftables", nodes=v("$nftables")) }} {{ m("firewall.nftables_do") }}
+}
+
 # can_confirm_firewall: returns whether a person or "pvegen run" follows this run, and can open a new login.
 can_confirm_firewall() {
     if is_run_from_workstation; then return 0; fi

@@ -5,6 +5,18 @@
 {!# $confirm is "manual" if the administrator must confirm the network. $confirm_within is the requested time limit,
     which is shortened while the HA watchdog is active. #!}
 
+# warn_of_network_change: gives check, and so a plan, what the administrator must know before approving the change. A
+# warning does not bind apply, so the plan stays valid if the administrator follows its advice.
+warn_of_network_change() {
+    if [ "$(print_test_seconds)" -lt "$confirm_within" ]; then note_warning {{ m("switch.watchdog") }}; fi
+    if [ "$activate" = reboot ]; then note_warning {{ m("switch.ends_run") }}; fi
+}
+
+# warn_of_cancelled_network_change: does the same for a change that another script has scheduled for the next boot.
+warn_of_cancelled_network_change() {
+    if [ -e "$switch/is-for-reboot" ] && ! is_own_network_change; then note_warning {{ m("switch.cancels") }}; fi
+}
+
 # announce_network_change LOGIN-ADDRESS SECONDS: prints what the administrator must know before the network changes.
 announce_network_change() {
     if [ "$2" -lt "$confirm_within" ]; then announce {{ m("switch.watchdog") }}; fi

@@ -59,7 +59,7 @@ eval "${response:-exit 99}"
 _TERMINAL = """
 has_terminal() { true; }
 ask_yes() { typed_answer=""; echo "$1"; echo question >>/srv/events; ! echo "$1" | grep -q -s -F -f /srv/declined; }
-page_rows() { printf '%s\\n' "$@"; }
+page_rows() { printf '%s\\n' "$1" "$2"; }
 print_wrapped() { printf '%s\\n' "$@"; }
 print_login() { true; }
 print_login_connection() { true; }

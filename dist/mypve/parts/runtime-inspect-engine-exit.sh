@@ -40,7 +40,7 @@ conclude_apply() {
 # describe_applied: prints what an apply has done, and what is left. $then_join is a further sentence if other nodes
 # have yet to join.
 describe_applied() {
-    if [ -n "${first_warned_fault:-}" ]; then printf '%s ' "The changes were made, but a fault remains: $first_warned_fault."; fi
+    if [ -n "${first_warned_fault:-}" ]; then printf '%s ' "Apply has finished, but a fault remains: $first_warned_fault."; fi
     if [ "$changes_left" != 0 ]; then
         printf '%s\n' "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
     elif [ -n "${first_warned_fault:-}" ]; then

@@ -56,9 +56,14 @@ log_command() {
     command_text=$(as_typed "$@")
     case $1 in in_utf8 | with_[a-z_]* | show_token) command_text=${command_text#"$1 "} ;; esac
     if [ "$1" = in_utf8 ]; then command_text=$(decode_escapes "$command_text"); fi
-    # A command with a timeout is expected to be slow.
-    case $command_text in 'timeout '*) announce_progress "$command_text" && return 0 ;; esac
     note "+ $command_text"
+    # A command with a timeout is expected to be slow. On a screen, that word would read like an error.
+    case $command_text in 'timeout '*)
+        command_text=$(printf '%s\n' "$command_text" | sed -E '1s/^timeout( --foreground| -[ks] [^ ]+)* [^ ]+ //')
+        announce_progress "running: $command_text"
+        return 0
+        ;;
+    esac
     if [ -t 1 ]; then announce_if_slow "$command_text" "$command_file" 9>&- & fi
 }
 

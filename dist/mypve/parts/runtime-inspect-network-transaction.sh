@@ -41,13 +41,17 @@ does_running_network_differ() {
 # want_switched_network: reports or corrects the differences that need_switchable_network has found.
 want_switched_network() {
     if [ "$call" != apply ] && [ -e "$switch" ]; then report_earlier_network_change; fi
+    if is_checking; then warn_of_cancelled_network_change; fi
     # If only the files differ and guests are connected, the files are written without a network change. That does not
     # work for name servers, which take effect only through one.
     if [ -n "${servers_lack:-}" ]; then guests=''; fi
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi # in apply, switch_over writes them
         if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
-        if [ "$call" = check ]; then predict_network; fi
+        if [ "$call" = check ]; then
+            warn_of_network_change
+            predict_network
+        fi
         # The conditions of host steps are judged again: udev's answers depend on MAC addresses, which a bond replaces.
         # shellcheck disable=SC2034 # only the code for host tables reads it
         judged_inputs=''
@@ -215,7 +219,12 @@ is_first_network_change() {
 # waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
 waits_for_boot() {
     if [ "$call" != apply ]; then return 1; fi
-    ! comes_to bridge || grep -q -x -e "digest='$digest'" "$switch/script.sh"
+    ! comes_to bridge || is_own_network_change
+}
+
+# is_own_network_change: returns whether this script has prepared the change in $switch.
+is_own_network_change() {
+    grep -q -x -e "digest='$digest'" "$switch/script.sh"
 }
 
 # stage_described_files: stages each network file that differs from the description.

@@ -148,7 +148,7 @@ verify_and_end_ask() {
     elif [ "$ask_status" != 0 ]; then
         ask_findings=$(summarize_findings "$verify_receipt" 2>/dev/null)
         if [ -n "$ask_findings" ]; then
-            print_wrapped "The changes were made, but the node is not complete: $ask_findings."
+            print_wrapped "Apply has finished, but the node is not complete: $ask_findings."
         else
             print_wrapped 'The node is not complete; see above.'
         fi

@@ -8,7 +8,8 @@ awk_console_plans='
 # --- console/plans.awk
 # Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
 # is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
-# The environment has the texts, as text_NAME. Only the marks of a change decide its section.
+# The environment has the texts, as text_NAME, and as automated_command the command of a manual task that the caller
+# will do itself. Only the marks of a change decide its section.
 #
 # Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
 
@@ -17,6 +18,7 @@ FNR == 1 { finish_plan(); PlanCount++ }
 /^change / { begin_change(); next }
 Step != "" { read_detail(); next }
 /^node / { Node = $2; AllNodes = AllNodes ", " Node }
+/^manual / && ENVIRON["automated_command"] != "" && index($0, ENVIRON["automated_command"]) { next }
 # A prompt takes the place of this command.
 /^manual / && sub(/.* sh [^ ]+[.]sh secret /, "") { add_item("secret", "", $1); next }
 /^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
@@ -326,10 +328,10 @@ format_plan_question() {
     printf '%s\n' "$plan_question"
 }
 
-# page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
-# starts a new page unless it fits on the present one. Fails if the user cancels.
+# page_rows SKIPPABLE REQUIRED [FREE-ROWS]: prints both texts, and pauses before an unread row would leave the screen.
+# The second starts a new page unless it fits on the present one. Fails if the user cancels.
 page_rows() {
-    page_size=$(($(get_screen_size rows) - 1))
+    page_size=$(($(get_screen_size rows) - ${3:-1}))
     required_count=$(printf '%s\n' "$2" | wc -l)
     unread_rows=$1
     while [ -n "$unread_rows" ]; do

@@ -3,6 +3,18 @@
 # is-for-now or is-for-reboot (not started), is-trying, and then is-kept or is-restored. "must-answer" lists the
 # addresses that are tested, "missing" what the test lacked, and "not-back" what a revert could not restore.
 
+# warn_of_network_change: gives check, and so a plan, what the administrator must know before approving the change. A
+# warning does not bind apply, so the plan stays valid if the administrator follows its advice.
+warn_of_network_change() {
+    if [ "$(print_test_seconds)" -lt "$confirm_within" ]; then note_warning 'HA is active, and its watchdog resets a node that loses the cluster for a minute. The new network therefore has only 30 s to pass its test. To allow more time, first run: systemctl stop pve-ha-lrm pve-ha-crm; start both again afterwards.'; fi
+    if [ "$activate" = reboot ]; then note_warning 'apply stops after it has prepared the new network. Reboot, then run apply again for the remaining steps.'; fi
+}
+
+# warn_of_cancelled_network_change: does the same for a change that another script has scheduled for the next boot.
+warn_of_cancelled_network_change() {
+    if [ -e "$switch/is-for-reboot" ] && ! is_own_network_change; then note_warning 'apply cancels the network change that an earlier run scheduled for the next boot.'; fi
+}
+
 # announce_network_change LOGIN-ADDRESS SECONDS: prints what the administrator must know before the network changes.
 announce_network_change() {
     if [ "$2" -lt "$confirm_within" ]; then announce 'HA is active, and its watchdog resets a node that loses the cluster for a minute. The new network therefore has only 30 s to pass its test. To allow more time, first run: systemctl stop pve-ha-lrm pve-ha-crm; start both again afterwards.'; fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b84166cff255782380b6bedaca1fbb12ee5b00be6c651895f944bcfb4a161d22'
+digest='daea04e6f6a3ec3ee1793cad5d7693afb53cef975ee4ee7d2de591ec41169b90'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

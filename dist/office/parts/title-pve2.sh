@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9343e8387fb465467058dbeffff153455eb99b5b8037d8495e87612239f3440b'
+digest='61db2311de8a1c5c365c4c9296aabe739c1e971eeb1729cc7306fcace3f296b9'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -45,7 +45,7 @@ def test_check_apply_verify_and_rollback_print_readable_text_on_a_terminal() -> 
         delay_program(box, "/usr/bin/pvecm", 3, "echo no space; exit 1")
         done = run_on_console(box, "apply")
         assert done.status == 1 and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
-        assert re.search(r"\n  \.\.\.     create        timeout -k 10 \d+ pvecm create mypve", done.stdout)
+        assert re.search(r"\n  \.\.\.     create        running: pvecm create mypve", done.stdout)
         assert "\n  FAILED  create        pvecm create did not create the cluster\n" in done.stdout
         assert len(re.findall(r"^  done .*root-login", done.stdout, re.M)) == 1, done.stdout
         assert "pvecm printed: no space" in done.stdout.replace("\n" + " " * 17, " ")

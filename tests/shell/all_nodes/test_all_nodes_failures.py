@@ -144,7 +144,7 @@ def test_the_last_lines_of_apply_name_the_fault_once_and_only_its_node(console: 
     )
     result = console.call("apply --yes")
     assert result.status == 4 and "FAILED a job" in result.stdout and "WARNING" not in result.stdout
-    assert "The changes were made, but something is left to do on pve2: a job has failed." in " ".join(
+    assert "Apply has finished, but something is left to do on pve2: a job has failed." in " ".join(
         result.stdout.split()
     )
 

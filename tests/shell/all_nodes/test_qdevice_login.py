@@ -51,6 +51,15 @@ def test_the_keys_are_exchanged_once_before_the_node_applies(console: Console) -
     assert console.read(KNOWN_HOSTS) == f"192.0.2.9 {HOST_KEY}\n"
 
 
+@pytest.mark.parametrize("is_rejected", [False, True])
+def test_the_setup_is_a_manual_task_only_if_this_run_cannot_make_it(console: Console, is_rejected: bool) -> None:
+    tasks = "manual qdevice: run pvecm qdevice setup 192.0.2.9\nmanual links: add a link"
+    console.write("/srv/pve2.plan", f"changes='{tasks}\nchange qdevice cluster office'")
+    console.write("/srv/rejects" if is_rejected else "/srv/unused", "")
+    output = console.call("apply", WITNESS).stdout
+    assert "add a link" in output and ("pvecm qdevice setup" in output) == is_rejected
+
+
 @pytest.mark.parametrize(
     ("arguments", "path", "text", "logs_in"),
     [

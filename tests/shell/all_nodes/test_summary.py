@@ -85,7 +85,53 @@ def test_every_form_has_every_change_and_shortens_no_critical_one(tmp_path: Path
     if re.search(r"(?m)^mark (irreversible|removes|interrupts|needs-reboot)", change):
         assert long == short == shortest
     for subject in re.findall(r"(?m)^mark (?:removes|interrupts|needs-reboot) (.+)", change):
-        assert subject in "\n".join(shortest)
+        assert subject.replace("SHA256:a", "anna") in "\n".join(shortest)
+
+
+def change_key(name: str, line: str, *marks: str) -> str:
+    details = "".join(f"\nmark {mark}" for mark in (*marks, "changes-access"))
+    return f"change root-keys file /etc/pve/priv/authorized_keys\ntitle {name}: change\n{line}{details}"
+
+
+@pytest.mark.parametrize("form", FORMS)
+@pytest.mark.parametrize("awk", AWKS)
+def test_a_key_for_root_is_named_once_by_its_comment(tmp_path: Path, awk: str, form: str) -> None:
+    first = [
+        change_key("root-key/SHA256:a+/", '+from="10.0.0.0/8" ssh-ed25519 AAAA anna at work'),
+        change_key("root-key/SHA256:b", "+ssh-rsa AAAB anna at work"),
+        change_key("root-key/SHA256:c", "+ssh-rsa AAAC"),
+        change_key("root-key/SHA256:d", "-ecdsa-sha2-nistp256 AAAD= bob", "removes root-key/SHA256:d"),
+        change_key("bundle-signer/SHA256:e", "+ssh-ed25519 AAAE eve\ngrants root, for SHA256:e eve", "grants-access"),
+        "change exclusive removal root-key/SHA256:f\ntitle root-key/SHA256:f: remove\n-ssh-rsa AAAF old\nmark removes",
+    ]
+    second = ["change root-keys record root-key/SHA256:b\ntitle root-key/SHA256:b: take over"]
+    assert summarize(write_plans(tmp_path, first, second), form, awk) == [
+        "access:",
+        "  pve1: root-key/anna at work; root-key/anna at work SHA256:b; root-key/SHA256:c; "
+        "bundle-signer/eve (grants-access)",
+        "removal:",
+        "  pve1: root-key/bob",
+        "  pve1: remove root-key/old",
+    ]
+
+
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize(
+    ("lines", "named"),
+    [
+        ("-[rules] IN DROP|+node/pve1 [rules] IN ACCEPT", "-[rules] IN DROP; +node/pve1 [rules] IN ACCEPT"),
+        ("+[ipset a]|+[ipset b]|+[ipset b] 10.0.0.1", "+[ipset a]; +[ipset b] 10.0.0.1"),
+        ("+[ipset pvegen] 10.0.0.4", "+[ipset pvegen] 10.0.0.4"),
+        (
+            "+[options] enable: 1|+[rules] GROUP pvegen (position 0)|+[group pvegen] OUT ACCEPT|+[rules] IN DROP",
+            "+[options] enable: 1; +[rules] IN DROP",
+        ),
+    ],
+)
+def test_a_firewall_change_is_named_by_its_rules(tmp_path: Path, awk: str, lines: str, named: str) -> None:
+    details = ["change firewall object firewall", "title firewall: change", *lines.split("|"), "mark changes-access"]
+    plans = write_plans(tmp_path, ["\n".join(details)])
+    assert summarize(plans, "short", awk) == ["access:", f"  pve1: firewall: {named}"]
 
 
 def test_a_change_with_the_name_of_its_step_is_named_once(tmp_path: Path) -> None:
@@ -171,6 +217,15 @@ def test_the_details_come_on_request_and_only_yes_approves(tmp_path: Path, answe
             terminal.answer(re.escape(QUESTION), answer)
         assert terminal.finish() == status
     assert ("+10.0.0.1" in "".join(terminal.lines)) == ("details" in answers)
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(("count", "pauses"), [(17, False), (18, True)])
+def test_the_findings_leave_room_for_the_last_lines(tmp_path: Path, count: int, pauses: bool) -> None:
+    (tmp_path / "script").write_text(f"{render_functions()}yes=''; show_rows \"$(seq {count})\"; printf 'end '\n")
+    with Terminal(["sh", "script"], tmp_path, os.environ) as terminal:
+        terminal.answer("cancel -- " if pauses else "end ", "")
+        assert (str(count) in terminal.lines) != pauses
 
 
 def test_unreadable_plans_are_not_approved(tmp_path: Path) -> None:

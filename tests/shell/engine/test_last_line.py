@@ -79,7 +79,7 @@ def test_the_status_of_apply_says_whether_it_has_left_work_undone(results: str, 
 @pytest.mark.parametrize("task", ["true", TASK])
 def test_the_last_line_of_apply_names_the_changes_and_the_fault(task: str) -> None:
     line = finish_run(f"call=apply quiet=yes changes=3; {FAULT}; {task}")
-    assert "The changes were made, but a fault remains: the job has failed. Changes: 3." in line
+    assert "Apply has finished, but a fault remains: the job has failed. Changes: 3." in line
 
 
 @pytest.mark.parametrize(

@@ -160,6 +160,26 @@ def test_a_lost_login_or_quorum_reverts_at_the_console(
     assert ("asked" in result.stdout) == is_asked
 
 
+OFFLINE = 'list_member_nodes() { if [ "${1:-}" = offline ]; then echo pve2; fi; }'
+
+
+@pytest.mark.parametrize(("guard", "message"), [(REACTIONS["reverting"], "no_quorum"), (":", "not_reverted")])
+def test_a_member_that_dies_at_the_question_is_named(shell: ShellRunner, guard: str, message: str) -> None:
+    dies = f"ask_to_keep_firewall() {{ {OFFLINE}; rm {TRIAL}/asking; mkdir {TRIAL}/asking; extend_firewall_trial; }}"
+    result = apply(shell, f"{AT_CONSOLE}{dies}\n{RISKY}", ready=":", reverting=guard)
+    assert result.status == 1 and has_script_message(result.output, f"firewall.{message}")
+    assert has_script_message(result.output, "firewall.went_offline", nodes="pve2")
+
+
+@pytest.mark.parametrize("lines", [RISKY, HARMLESS])
+def test_check_warns_of_the_limits_of_a_trial(shell: ShellRunner, lines: str) -> None:
+    shell.write("/etc/pve/nodes/pve2/host.fw", "[OPTIONS]\nnftables: 1\n")
+    output = apply(shell, f"call=check; pmxcfs_is_up() {{ true; }}; {OFFLINE}; {lines}").output
+    assert output.count("# warning\n") == (2 if lines == RISKY else 0)
+    for message in ("firewall.nftables", "firewall.unguarded"):
+        assert has_script_message(output, message, nodes="pve2") == (lines == RISKY)
+
+
 def test_an_interrupted_question_has_the_change_reverted(shell: ShellRunner) -> None:
     result = apply(shell, f"{AT_CONSOLE}ask_to_keep_firewall() {{ interrupted 130; }}\n{RISKY}", ready=":")
     assert result.status == 130 and shell.read(f"{TRIAL}/reverting") is not None

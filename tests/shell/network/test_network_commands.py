@@ -298,6 +298,16 @@ MESSAGES = {
         ("login='' seconds=30", "switch.watchdog net.switching"),
         ("login=10.0.0.98 confirm=manual", "switch.mute net.switching switch.confirm"),
     ],
+    """warn_of_network_change""": [
+        ("", ""),
+        ("put /run/watchdog-mux.active", "switch.watchdog"),
+        ("put /run/watchdog-mux.active; activate=reboot", "switch.ends_run"),
+    ],
+    """digest=own; warn_of_cancelled_network_change""": [
+        ("", ""),
+        ("put $switch/is-for-reboot; put $switch/script.sh \"digest='own'\"", ""),
+        ("put $switch/is-for-reboot; put $switch/script.sh \"digest='other'\"", "switch.cancels"),
+    ],
     """end_until_reboot 9""": [("", "switch.reboot_do"), ("confirm=manual", "switch.confirm_boot switch.reboot_do")],
     """report_earlier_network_change""": [
         ("put $switch/is-for-reboot", "switch.reboot"),

@@ -81,7 +81,7 @@ def test_the_last_line_names_the_changes_and_the_fault(user: User, nodes: str) -
     user.set_result("pve1", "verify", 1, "id backup.last_run\npoint not ok - the job nightly has failed")
     result = user.type(f"apply --yes {nodes}")
     assert result.status == 4
-    assert result.lines[-1].startswith("The changes were made, but verify has failed on pve1: the job nightly has ")
+    assert result.lines[-1].startswith("Apply has finished, but verify has failed on pve1: the job nightly has ")
 
 
 def test_verify_does_not_advise_apply_for_a_fault_of_a_disk(user: User) -> None:
