@@ -57,6 +57,9 @@ def _convert_value(option: Option, text: str) -> Any:
     """Return the TOML value for the text in Proxmox VE's file. Raises ValueError if it cannot be decoded."""
     if option.base64:
         return b64decode(text, validate=True).decode()
+    if option.kind == "throughput":
+        with suppress(ValueError):
+            return int(text)
     if option.kind == "network":
         # The web interface stores a node's address.
         with suppress(ValueError):

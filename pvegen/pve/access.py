@@ -177,6 +177,7 @@ PATHS: dict[str, tuple[str, str]] = {
     r"/sdn/(?:controllers(?:/[A-Za-z0-9_-]+)?|(?:dns|ipams)(?:/[A-Za-z0-9]+)?)": ("8.1", ""),
     r"/sdn/fabrics(?:/[A-Za-z0-9]+)?": ("9.0", ""),
     r"/sdn/(?:prefix-lists|route-maps)(?:/[A-Za-z0-9]+)?": ("9.2", ""),
+    rf"/nodes/{_NAME}/certificates": ("9.2.26", ""),
 }  # fmt: skip
 
 

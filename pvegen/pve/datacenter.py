@@ -43,6 +43,8 @@ OPTIONS: dict[str, Option] = {
     "crs_ha_auto_rebalance_margin": Option("crs", part="ha-auto-rebalance-margin", since="9.2"),
     "next_id_lower": Option("next-id", part="lower", since="7.2"),
     "next_id_upper": Option("next-id", part="upper", since="7.2"),
+    "next_id_unique": Option("next-id", part="unique", since="9.2.30"),
+    "next_id_enforce": Option("next-id", part="enforce", since="9.2.30"),
     "description": Option("description", since="7.1"),
     **{
         key: Option(option.name, part=option.part, since=option.since)
@@ -78,6 +80,8 @@ ZSTD_SINCE = "6.2"
 _JOB_KEYS_SINCE = {"pool": "6.0", "comment": NAMED_JOBS_SINCE, "schedule": NAMED_JOBS_SINCE, "notes_template": "7.2"}
 _JOB_KEYS_SINCE["unset"] = NAMED_JOBS_SINCE  # no script changes a job in vzdump.cron
 _JOB_KEYS_SINCE |= {key: option.since for key, option in load_options()["backup"].items()}
+# Values that are newer than their key.
+JOB_VALUES_SINCE = {("compress", "zstd"): ZSTD_SINCE, ("notification_mode", "none"): "9.2.27"}
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 
@@ -96,7 +100,7 @@ def is_valid_backup_job_id(name: str) -> bool:
 
 def get_backup_setting_min_version(job: Any, name: str) -> str:
     """Return the first Proxmox VE version that supports a backup job's setting with its given value."""
-    return ZSTD_SINCE if (name, job.compress) == ("compress", "zstd") else _JOB_KEYS_SINCE.get(name, "4.0")
+    return JOB_VALUES_SINCE.get((name, getattr(job, name))) or _JOB_KEYS_SINCE.get(name, "4.0")
 
 
 def get_datacenter_setting_min_version(name: str, value: object) -> str:

@@ -6,7 +6,7 @@ pve-storage. Version numbers are those of Proxmox VE.
 """
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.pve.options import list_fixed_keys, list_keys_of_type, load_options
@@ -44,8 +44,13 @@ class DownloadKind(NamedTuple):
     since: str
 
 
-_FILES = ("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import")
+# The content types that allow only some of a guest's volumes, each with the type that includes it (generic_vtype in
+# PVE::Storage::Common).
+VOLUME_TYPES = {"vm-vol": "images", "vm-state": "images", "ct-vol": "rootdir"}
 _DISKS = ("images", "rootdir")
+_VOLUMES = (*_DISKS, *VOLUME_TYPES)
+_FILES = (*_DISKS, "vztmpl", "iso", "backup", "snippets", "import", *VOLUME_TYPES)
+_LUNS = ("images", "vm-vol", "none")
 _ZFS_SERVER = ("portal", "target", "pool", "blocksize", "iscsiprovider")
 
 _TYPES: dict[str, StorageType] = {
@@ -72,10 +77,10 @@ _TYPES: dict[str, StorageType] = {
         fixed=("vgname",),
         takes={"shared": "4.0", "saferemove": "4.0"},
         content=("images",),
-        can=_DISKS,
+        can=_VOLUMES,
     ),
     "lvmthin": StorageType(
-        since="4.0", needs=("vgname", "thinpool"), fixed=("vgname", "thinpool"), takes={}, content=_DISKS, can=_DISKS
+        since="4.0", needs=("vgname", "thinpool"), fixed=("vgname", "thinpool"), takes={}, content=_DISKS, can=_VOLUMES
     ),
     "zfspool": StorageType(
         since="4.0",
@@ -83,7 +88,7 @@ _TYPES: dict[str, StorageType] = {
         fixed=("pool",),
         takes={"sparse": "4.0", "blocksize": "4.0"},
         content=_DISKS,
-        can=_DISKS,
+        can=_VOLUMES,
     ),
     "nfs": StorageType(
         since="4.0",
@@ -110,7 +115,7 @@ _TYPES: dict[str, StorageType] = {
         fixed=("portal", "target"),
         takes={},
         content=("images",),
-        can=("images", "none"),
+        can=_LUNS,
         tool=("iscsiadm", {"dpkg": "open-iscsi", "rpm": "open-iscsi"}),
     ),
     "iscsidirect": StorageType(
@@ -119,11 +124,25 @@ _TYPES: dict[str, StorageType] = {
         fixed=("portal", "target"),
         takes={},
         content=("images",),
-        can=("images", "none"),
+        can=_LUNS,
         tool=("iscsi-ls", {"dpkg": "libiscsi-bin", "rpm": "libiscsi-utils"}),
     ),
+    "nvmeof": StorageType(
+        since="9.2.38",
+        needs=("portals", "subsysnqn"),
+        fixed=("subsysnqn",),
+        takes={},
+        content=("images",),
+        can=_LUNS,
+        tool=("nvme", {"dpkg": "nvme-cli", "rpm": "nvme"}),
+    ),
     "zfs": StorageType(
-        since="4.0", needs=_ZFS_SERVER, fixed=_ZFS_SERVER, takes={"sparse": "4.0"}, content=("images",), can=("images",)
+        since="4.0",
+        needs=_ZFS_SERVER,
+        fixed=_ZFS_SERVER,
+        takes={"sparse": "4.0"},
+        content=("images",),
+        can=("images", "vm-vol", "vm-state"),
     ),
     "rbd": StorageType(
         since="4.0",
@@ -138,7 +157,7 @@ _TYPES: dict[str, StorageType] = {
             "data_pool": "7.2",
         },
         content=("images",),
-        can=_DISKS,
+        can=_VOLUMES,
         tool=("rbd", {"dpkg": "ceph-common", "rpm": "ceph-common"}),
         secret="monhost",
     ),
@@ -200,9 +219,16 @@ DOWNLOADS = {
 
 # The default ports of the types that have one server.
 PORTS = {"nfs": 2049, "cifs": 445, "iscsi": 3260, "iscsidirect": 3260, "zfs": 3260, "pbs": 8007, "esxi": 443}
+NVME_PORT = 4420
+
+# The types whose LUNs can be the base of an LVM storage.
+SAN_TYPES = ("iscsi", "nvmeof")
+
+# Since this version (libpve-storage-perl 9.1.21), the server of an esxi storage cannot be changed.
+FIXED_ESXI_SERVER_SINCE = "9.3"
 
 # Content types that were added later, with the version that introduced each. The type esxi has always had "import".
-CONTENT = {"snippets": "5.4", "import": "8.3"}
+CONTENT = {"snippets": "5.4", "import": "8.3", **dict.fromkeys(VOLUME_TYPES, "9.2.29")}
 
 # Values of smbversion that are newer than the option.
 SMB_VERSIONS = dict.fromkeys(("3", "3.11", "default"), "7.1")
@@ -256,6 +282,12 @@ def list_legacy_options(target: Any) -> dict[str, str]:
 def get_content_types(storage: Any) -> tuple[str, ...]:
     """Return a storage's content types as described, or else Proxmox VE's default for it."""
     return storage.content or (_LOCAL_CONTENT if storage.id in OWN else TYPES[storage.type].content)
+
+
+def expand_content_types(content: Iterable[str]) -> set[str]:
+    """Return the content types, with `images` and `rootdir` replaced by the volume types that they include."""
+    words = set(content)
+    return words.difference(_DISKS) | {name for name, generic in VOLUME_TYPES.items() if generic in words}
 
 
 def find_download_kind(name: str) -> DownloadKind | None:

@@ -64,9 +64,10 @@ function normalize_path(path) {
     return path
 }
 
-# A shared volume group without "base" may be on any iSCSI storage, as it is when multipath lies in between.
+# A shared volume group without "base" may be on any SAN storage, as it is when multipath lies in between.
 function link_possible_bases(name,    other) {
     if (get_value(name, "type") !~ /^lvm(,|$)/ || !is_enabled(get_value(name, "shared"))) return
     if (get_value(name, "base") ~ /[^,]/) return
-    for (other in IsUndescribed) if (other ~ /^storage\// && Object[other, "type"] == "iscsi") add_user(other, name)
+    for (other in IsUndescribed)
+        if (other ~ /^storage\// && Object[other, "type"] ~ /^(iscsi|nvmeof)$/) add_user(other, name)
 }

@@ -41,5 +41,7 @@ is_recorded_as_unpruned() {
 # description does not specify (send_notification in PVE::VZDump).
 note_unused_mailto() {
     if [ "$phase" != want ] || ! in_its_cluster '' || ! value_of "job/$1" notification-mode; then return 0; fi
-    if [ "$value" = notification-system ]; then note "also: "{{ m("backup.mailto_unused", id=v("$1")) }}; fi
+    case $value in
+        notification-system | none) note "also: "{{ m("backup.mailto_unused", id=v("$1"), mode=v("$value")) }} ;;
+    esac
 }

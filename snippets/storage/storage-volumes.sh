@@ -64,11 +64,12 @@ select_cut_volumes() {
         -v is_mounted="$(has_mountpoint "$@" && echo yes)" '
         function has(list, word) { gsub(/[; ]/, ",", list); return list == "" || index("," list ",", "," word ",") }
         function loses(word) { return has(old, word) && !has(new, word) }
-        # These are the narrower types of Proxmox VE 9.3 (content_allows in PVE::Storage::Common).
-        key == "content" { gsub(/vm-vol|vm-state/, "images", old); gsub(/ct-vol/, "rootdir", old) }
+        # Two content types include the narrower ones of Proxmox VE 9.3 (content_allows in PVE::Storage::Common).
+        function expand(list) { sub(/images/, "vm-vol,vm-state", list); sub(/rootdir/, "ct-vol", list); return list }
+        BEGIN { if (key == "content") { old = expand(old); new = expand(new) } }
         { guest_node = $1; guest_type = $2; guest_key = $5; volume = $6 }
         key == "nodes" && !loses(guest_node) { next }
-        { content = guest_type == "lxc" ? "rootdir" : "images" }
+        { content = guest_type == "lxc" ? "ct-vol" : volume ~ /[:\/]vm-[0-9]+-state-/ ? "vm-state" : "vm-vol" }
         volume ~ /:iso\// { content = "iso" }
         guest_key == "hookscript" || guest_key == "cicustom" { content = "snippets" }
         key == "content" && !(index(volume, id ":") == 1 && loses(content)) { next }
@@ -87,7 +88,7 @@ is_storage_change_safe() {
         disable) [ "${3:-0}" = 0 ] ;;
         is_mountpoint) [ "${3:-0}" = 0 ] || { has_mountpoint "$@" && value_of "$thing" shared && [ "$value" != 0 ]; } ;;
         pool) [ "${2:-rbd}" = "$3" ] ;;
-        monhost) printf '%s\n' "$2" "$3" | have_common_monitor ;;
+        monhost | portals) printf '%s\n' "$2" "$3" | have_common_server ;;
         # The "secret" command sets the password or key of the new account along with its name.
         username | domain)
             [ -n "${secret:-}" ] || grep -q -s -x -F -e "[client.$3]" "/etc/pve/priv/ceph/$changed_storage.keyring" ||
@@ -103,12 +104,13 @@ has_mountpoint() {
     if [ "$3" = 1 ]; then value_of "$thing" path && is_mounted "$value"; else is_mounted "$3"; fi
 }
 
-# have_common_monitor <LISTS: returns whether two lines of monitors share a host, and so mean the same Ceph cluster.
-have_common_monitor() {
+# have_common_server <LISTS: returns whether two lines of Ceph monitors or NVMe portals share a host, and so lead to the
+# same data.
+have_common_server() {
     awk '{
-        for (i = split($0, monitors, /[,; ]+/); i > 0; i--) {
-            host = monitors[i]
-            if (host ~ /^\[/ || host !~ /:.*:/) sub(/:(3300|6789)$/, "", host)
+        for (i = split($0, servers, /[,; ]+/); i > 0; i--) {
+            host = servers[i]
+            if (host ~ /^\[/ || host !~ /:.*:/) sub(/:(3300|6789|4420)$/, "", host)
             gsub(/\[|\]/, "", host)
             if (NR == 1) is_old[host] = 1
             else if (host in is_old) is_common = 1

@@ -4,6 +4,7 @@
       needs          the requirements of this node's storages. A feature ("what") may need a minimum version ("since")
       fixed, words   a storage's options as KEY=VALUE: those that cannot change later, and the others
       initial        further arguments of "pvesm add", if any
+      esxi_server    the server of an ESXi storage, if the node's version may be unable to change it
       secret         whether the storage needs a password or key
       cephfs         the described Ceph file system that the storage uses, if any
       pool_storages  the storages of described disk pools, as "storage/ID ..."
@@ -52,6 +53,9 @@ step_storage() {
 {% set has_other_maker = ceph_storages is defined and storage.id in ceph_storages %}
 {% if has_other_maker %}
     set_maker {{ ceph_maker }}
+{% endif %}
+{% if storage.esxi_server is defined %}
+    need_same_esxi_server {{ storage.id }} {{ storage.esxi_server }}
 {% endif %}
 {% if storage.initial is defined %}
     initial_options={{ storage.initial }} # an existing storage does not get these

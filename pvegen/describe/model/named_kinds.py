@@ -15,6 +15,17 @@ from pvegen.describe.model.kinds_cluster import make_formatted_string_type
 _TAG = "[A-Za-z0-9_][A-Za-z0-9_+.-]*"
 _DIRECTORY = "[A-Za-z0-9_][A-Za-z0-9_-]*(?:[.][A-Za-z0-9_-]+)*"
 _ADDRESS = "[0-9A-Fa-f.:]+"
+_ROUTE_PART = (
+    f"(?:prefix={_ADDRESS}/[0-9]{{1,3}}|via={_ADDRESS}|iface=[A-Za-z][A-Za-z0-9_.-]{{1,14}}|distance=[0-9]{{1,3}})"
+)
+_BYTES = kinds.make_integer_value_type(-100000000000, 100000000000)
+_BYTES_WITH_UNIT = make_formatted_string_type("number, or number with k, m or g, such as 100m", "-?[0-9]{1,12}[kmgKMG]")
+_THROUGHPUT = Kind(
+    'number, or a text with the unit k, m or g, such as "100m"',
+    "integer or string",
+    lambda value: (_BYTES if isinstance(value, int) else _BYTES_WITH_UNIT).parse(value),
+    _BYTES.schema | _BYTES_WITH_UNIT.schema | {"type": ["integer", "string"]},
+)
 _KINDS = {
     "boolean": kinds.BOOLEAN, "text": cluster.TEXT, "line": cluster.LINE, "word": cluster.WORD, "id": cluster.CONFIG_ID,
     "node": kinds.NODE_NAME, "server": kinds.SERVER, "mail": cluster.MAIL, "user": cluster.USER_NAME,
@@ -23,7 +34,7 @@ _KINDS = {
     "fingerprint": kinds.FINGERPRINT,
     "mac": kinds.MAC, "network": kinds.NETWORK, "domain": kinds.DOMAIN, "storage": cluster.STORAGE_ID,
     "ldap": cluster.DIRECTORY, "attribute": make_formatted_string_type("LDAP name, such as cn", "[A-Za-z0-9]+"),
-    "bandwidth": kinds.make_integer_value_type(0, 1000000000, unit="KiB/s"),
+    "bandwidth": kinds.make_integer_value_type(0, 1000000000, unit="KiB/s"), "throughput": _THROUGHPUT,
     "glob": make_formatted_string_type("path or shell pattern", "[ -~]{1,1000}")._replace(
         faults=find_invalid_free_text_characters
     ),
@@ -47,6 +58,10 @@ _KINDS = {
     "address-range": make_formatted_string_type(
         "address range, such as start-address=10.1.0.100,end-address=10.1.0.199",
         f"start-address={_ADDRESS},end-address={_ADDRESS}|end-address={_ADDRESS},start-address={_ADDRESS}",
+    ),
+    # pve-sdn-static-route in PVE::Network::SDN::Zones::Plugin. check_sdn tests the parts.
+    "route": make_formatted_string_type(
+        "route, such as prefix=0.0.0.0/0,via=10.1.0.254", f"{_ROUTE_PART}(?:,{_ROUTE_PART}){{1,3}}"
     ),
     "user-attribute": make_formatted_string_type(
         "user property and LDAP attribute, such as email=mail", "[a-z]+=[A-Za-z0-9._-]+"

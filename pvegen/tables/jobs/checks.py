@@ -116,8 +116,8 @@ def _check_backup_support(context: CheckContext, here: Path, job: Backup) -> Non
         min_version = pve_datacenter.get_backup_setting_min_version(job, name)
         if not context.target_lacks_feature(min_version):
             continue
-        if name == "compress":
-            context.report("target_lacks_option", (*here, name), key="zstd", since=min_version)
+        if (name, getattr(job, name)) in pve_datacenter.JOB_VALUES_SINCE:
+            context.report("target_lacks_option", (*here, name), key=getattr(job, name), since=min_version)
         else:
             context.report("target_lacks_option", (*here, name), underline="key", key=name, since=min_version)
 

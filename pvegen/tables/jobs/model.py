@@ -121,6 +121,18 @@ class Datacenter(Table):
         example="2000",
         applied_to="`next-id`: `upper`",
     )
+    next_id_unique: bool | None = declare_optional_key(
+        kinds.BOOLEAN,
+        "Whether the IDs of deleted guests are never suggested again.",
+        example="true",
+        applied_to="`next-id`: `unique`",
+    )
+    next_id_enforce: bool | None = declare_optional_key(
+        kinds.BOOLEAN,
+        "Whether a new guest is refused if its ID is outside the range or, with `next_id_unique`, was used before.",
+        example="true",
+        applied_to="`next-id`: `enforce`",
+    )
     description: str | None = declare_optional_key(
         NOTES,
         "Notes on the cluster, in Markdown.",

@@ -52,7 +52,7 @@ def _assess_job(edit: Edit) -> Risk | None:
 def _assess_datacenter_option(edit: Edit) -> Risk | None:
     key = str(edit.path[-1])
     # Registered security keys are bound to the WebAuthn and U2F settings.
-    if key.startswith(("webauthn_", "u2f_", "user_tag_access_", "registered_tags")):
+    if key.startswith(("webauthn_", "u2f_", "user_tag_access_", "registered_tags", "token_policy_")):
         return Risk.ACCESS
     if key in ("migration_type", "replication_type") and edit.now == "insecure":
         return Risk.UNENCRYPTED

@@ -3,7 +3,7 @@
 In pve/storage.py, a type `needs` its required keys, `takes` optional ones, and `can` hold certain content types.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import chain, product
 from typing import Any
 
@@ -13,6 +13,7 @@ from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import storage as pve_storage
 from pvegen.tables.storage.derivation import find_mount_point, list_dataset_mount_points
+from pvegen.tables.storage.kinds import split_nvme_portal
 from pvegen.tables.storage.model import Storage
 
 # The keys that all storage types accept.
@@ -40,7 +41,8 @@ def check_storages(context: CheckContext) -> None:
         _check_version_supports_storage(context, here, storage)
         _check_content_types(context, here, storage)
         _check_mount_point(context, here, storage)
-        if context.is_valid(here, *((*here, name) for name in pve_storage.PLACE)):
+        _check_portals_unique(context, (*here, "portals"), storage)
+        if context.is_valid(here, *((*here, name) for name in (*pve_storage.PLACE, "subsysnqn"))):
             _check_storage_location_unique(context, here, storage, places)
 
 
@@ -137,6 +139,20 @@ def _check_content_types(context: CheckContext, here: Path, storage: Storage) ->
             context.report("target_lacks_option", path, key=content, since=since)
         elif content == "none" and len(storage.content) > 1:
             context.report("content_none_with_other_content", path, value=content)
+        elif (generic := pve_storage.VOLUME_TYPES.get(content)) in storage.content:
+            context.report("content_type_already_included", path, value=content, generic=generic)
+
+
+def _check_portals_unique(context: CheckContext, path: Path, storage: Storage) -> None:
+    """Report an NVMe portal that is listed again in another spelling (assert_valid_config in NVMeOFPlugin)."""
+    if not storage.portals or not context.is_valid(path):
+        return
+    addresses = [split_nvme_portal(portal) for portal in storage.portals]
+    for number, address in enumerate(addresses):
+        if (first := addresses.index(address)) != number:
+            context.report(
+                "duplicate_portal", (*path, number), value=storage.portals[number], other=storage.portals[first]
+            )
 
 
 def _check_mount_point(context: CheckContext, here: Path, storage: Storage) -> None:
@@ -163,7 +179,12 @@ def _check_storage_location_unique(
 ) -> None:
     """Report two storages that keep the same content type in the same location and are used by the same node."""
     nodes = storage.nodes or tuple(node.name for node in context.view.nodes)
-    for place in product(_iter_storage_locations(storage), nodes, pve_storage.get_content_types(storage)):
+    content = sorted(pve_storage.expand_content_types(pve_storage.get_content_types(storage)))
+    used: Iterable[tuple[object, ...]] = product(_iter_storage_locations(storage), nodes, content)
+    if storage.type == "nvmeof":
+        # Each subsystem has one storage, whatever its nodes and content (on_add_hook in NVMeOFPlugin).
+        used = [(storage.subsysnqn,)] if storage.subsysnqn else []
+    for place in used:
         first = places.setdefault(place, here)
         if first != here:
             other = context.description.storage[int(first[1])].id

@@ -9,6 +9,7 @@ from pvegen.describe.model.declarations import Table, declare_optional_key, decl
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.options import declare_options, declare_unset
 from pvegen.pve import storage as pve_storage
+from pvegen.tables.storage.kinds import NVME_PORTAL, SUBSYSTEM_NQN
 
 
 class Download(Table):
@@ -65,16 +66,16 @@ class Storage(Table):
     type: str = declare_toml_key(
         kinds.make_enum_value_type(*pve_storage.TYPES),
         "The storage type. `dir`, `btrfs`, `lvm`, `lvmthin` and `zfspool` are local to each node; "
-        "the others are network storage. `zfs` is ZFS over iSCSI, and `esxi` offers VMware guests for import.",
+        "the others are network storage. `zfs` is ZFS over iSCSI, `nvmeof` is NVMe over TCP, and `esxi` offers "
+        "VMware guests for import.",
         applied_to="`<type>: <id>`",
         example='"nfs"',
     )
     content: tuple[str, ...] = declare_optional_key(
-        ListOf(
-            kinds.make_enum_value_type("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import", "none")
-        ),
+        ListOf(kinds.make_enum_value_type(*pve_storage.TYPES["dir"].can)),
         "The content types: VM disks (`images`), container volumes (`rootdir`), container templates (`vztmpl`), "
-        "ISO images (`iso`), backups (`backup`), hook scripts (`snippets`) and images to import (`import`).",
+        "ISO images (`iso`), backups (`backup`), hook scripts (`snippets`) and images to import (`import`). Since "
+        "9.2.29, `vm-vol` (VM disks), `vm-state` (saved VM states) and `ct-vol` can replace the first two.",
         example='["backup", "iso"]',
         default=(),
         derived="a new storage gets the Proxmox VE default for its type",
@@ -132,7 +133,10 @@ class Storage(Table):
         example='"16k"',
     )
     server: str | None = declare_optional_key(
-        kinds.SERVER, "`nfs`, `cifs`, `pbs`, `esxi`: the server.", example='"10.0.0.9"', unmanaged=False
+        kinds.SERVER,
+        "`nfs`, `cifs`, `pbs`, `esxi`: the server. It cannot be changed later, except for `esxi` before 9.3.",
+        example='"10.0.0.9"',
+        unmanaged=False,
     )
     export: str | None = declare_optional_key(
         kinds_cluster.STORAGE_LOCATION,
@@ -156,6 +160,19 @@ class Storage(Table):
         kinds_cluster.WORD,
         "`iscsi`, `iscsidirect`, `zfs`: the target's name.",
         example='"iqn.2004-05.org.example:disks"',
+        unmanaged=False,
+    )
+    portals: tuple[str, ...] | None = declare_optional_key(
+        ListOf(NVME_PORTAL, at_least=1),
+        "`nvmeof`: the addresses of the subsystem, one for each path. The default port is 4420.",
+        example='["10.0.0.9", "10.0.1.9:4421"]',
+        unmanaged=False,
+    )
+    subsysnqn: str | None = declare_optional_key(
+        SUBSYSTEM_NQN,
+        "`nvmeof`: the subsystem's name. The array must admit each node's own name, which is in `/etc/nvme/hostnqn`. "
+        "A reinstalled node gets a new one.",
+        example='"nqn.2014-08.org.example:disks"',
         unmanaged=False,
     )
     iscsiprovider: str | None = declare_optional_key(

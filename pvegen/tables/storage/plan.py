@@ -75,6 +75,8 @@ def _plan_storages(view: View, target: Target, node: NodeView) -> dict[str, Any]
     for storage, arguments in zip(storages, values["storages"], strict=True):
         if initial_options := derive_initial_options(view, storage):
             arguments["initial"] = " ".join(initial_options)
+        if storage.type == "esxi" and not target_lacks_feature(target, pve_storage.FIXED_ESXI_SERVER_SINCE):
+            arguments["esxi_server"] = str(storage.server)
 
     zfs_servers = {str(storage.portal) for storage in node_storages if storage.type == "zfs"}
     if zfs_servers:

@@ -15,7 +15,7 @@ from pvegen.tables.edit import ChangedStep, Edit
 
 # The keys whose change leaves all volumes reachable. The last two are not options of Proxmox VE.
 SAFE_KEYS = (*pve_storage.list_keys_that_keep_volumes(), "keyring", "encrypt")
-_GUEST_CONTENT = {"images", "rootdir", "iso", "snippets"}
+_GUEST_CONTENT = {*pve_storage.VOLUME_TYPES, "iso", "snippets"}
 _OTHER = ("another value",)
 
 
@@ -65,13 +65,14 @@ def _may_cut_off_volumes(description: Description, path: Path, old: Any, new: An
         return False
 
     storage = description.storage[int(number)]
-    guest_content = _GUEST_CONTENT.intersection(storage.content or pve_storage.TYPES[storage.type].can)
+    content = storage.content or pve_storage.TYPES[storage.type].can
+    guest_content = _GUEST_CONTENT & pve_storage.expand_content_types(content)
     if key == "content":
-        return not guest_content.issubset(new)
+        return not guest_content <= pve_storage.expand_content_types(new)
 
     only_adds_nodes = key == "nodes" and old and set(old) <= set(new)
-    keeps_a_monitor = key == "monhost" and set(old) & set(new)
-    if only_adds_nodes or keeps_a_monitor:
+    keeps_a_server = key in ("monhost", "portals") and set(old) & set(new)
+    if only_adds_nodes or keeps_a_server:
         return False
-    # The LUNs of an iSCSI storage without content can be the base of an LVM storage.
-    return bool(guest_content) or storage.type == "iscsi"
+    # The LUNs of a SAN storage without content can be the base of an LVM storage.
+    return bool(guest_content) or storage.type in pve_storage.SAN_TYPES

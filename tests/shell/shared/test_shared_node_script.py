@@ -4,13 +4,19 @@ from __future__ import annotations
 
 import re
 import subprocess
+import tomllib
 from pathlib import Path
+from typing import Any
 
 import pytest
+import tomli_w
+from helpers.import_facts_support import extend_facts, import_as_toml
 from helpers.library_support import run_library, write_files
 from history import RELEASED_VERSIONS, RELEASES, build_with_release
 from scripts import support
 
+import pvegen
+from pvegen.describe.model.description import Description
 from pvegen.probe.script import build_probe_script
 
 pytestmark = [pytest.mark.not_quick, pytest.mark.slow]
@@ -73,6 +79,27 @@ def test_the_facts_are_read_from_the_script_of_each_release(tmp_path: Path, rele
     [digest] = re.findall(r"(?m)^digest='?(\w+)", text)
     assert answers(f"has_script_digest {script} {digest}")
     assert not answers(f"has_script_digest {script} {digest[:-1]}")
+
+
+def list_tables_read_from_the_script() -> list[str]:
+    sources = (path.read_text("utf-8") for path in Path(pvegen.__file__).parent.glob("tables/*/probe*.py"))
+    return sorted(name for text in sources for name in re.findall(r'import_script_settings\(\s*\w+,\s*"(\w+)"', text))
+
+
+def test_every_key_of_a_table_that_only_the_script_stores_is_imported(tmp_path: Path) -> None:
+    """A new key needs a pattern in applied_script.sh. Otherwise an import silently returns it to its default."""
+    names = list_tables_read_from_the_script()
+    assert {"copies", "watch"} <= set(names)
+    described = {}
+    for name in names:
+        table: Any = Description.KEYS[name].kind
+        described[name] = {key: declared.parse_example() for key, declared in table.KEYS.items()}
+
+    write_files(tmp_path, {NEWEST: build_script("current", NODE + tomli_w.dumps(described))})
+    facts = run_probe(tmp_path, "".join(f"print_{name}\n" for name in names))
+    storage = ["storage nfs: nas", "storage server 10.0.0.9", "storage export /srv", "storage content backup"]
+    imported = tomllib.loads(import_as_toml(extend_facts(*storage, *facts)))
+    assert {name: imported.get(name) for name in names} == described
 
 
 @pytest.mark.ci("current")
