@@ -19,6 +19,7 @@ lazy import json
 lazy import tomli_w
 
 from pvegen import __version__
+from pvegen.compat.output.recorded_defaults import RECORDED_DEFAULTS
 from pvegen.describe.model.source_file import SourceFile
 from pvegen.messages.catalogue import make_user_error
 from pvegen.output.manifest_texts import join_texts, split_texts
@@ -170,7 +171,7 @@ def _protect_order(entries: dict[str, Any]) -> Any:
 
 
 def convert_to_plain_data(value: Any, convert_map: Callable[[dict[str, Any]], Any] = dict) -> Any:
-    """Converts description tables to plain dicts and lists, and drops unset keys and empty tables."""
+    """Converts description tables to plain dicts and lists, and drops unset keys, defaults and empty tables."""
     if hasattr(value, "KEYS"):
         return _convert_table(value, convert_map)
     if isinstance(value, SourceFile):
@@ -189,6 +190,10 @@ def _convert_table(table: Any, convert_map: Callable[[dict[str, Any]], Any]) -> 
             continue
         # An empty list is a setting, unless it is what an omitted key means.
         if value == () and table.KEYS[name].default is not None:
+            continue
+        # The default of a new key must not change the checksums of existing descriptions.
+        is_default = value == table.KEYS[name].default
+        if is_default and name not in RECORDED_DEFAULTS.get(type(table).__name__, ()):
             continue
         plain_value = convert_to_plain_data(value, convert_map)
         # An empty map, such as [sysctl] or [values], is kept: it can decide whether scripts get their undo functions.

@@ -9,6 +9,7 @@
       secrets             realms with a bind password; client_keys are the OpenID realms, whose key is optional
       realm_subjects      undescribed users and groups that a realm's sync or login creates
       undescribed_groups  groups that must exist already; pam_accounts are the Linux accounts that must
+      token_policy        the described "parts" of the datacenter's token policy, and the "tokens" that it applies to
       rights              permissions: "who" is the holder, "of" its kind (users, groups or tokens), "stated" its roles
     tell_others makes verify list the undescribed objects of these kinds. The filter "rows" splits a list into lines,
     and "sh" inserts text without quoting it. #!}
@@ -74,6 +75,11 @@ step_access() {
 {% endfor %}
 {% if pam_accounts %}
     note_missing_pam_accounts{% for row in pam_accounts | rows %} \
+        {{ row }}{% endfor %}
+
+{% endif %}
+{% if token_policy is defined %}
+    need_allowed_tokens {{ token_policy.parts }}{% for row in token_policy.tokens | rows %} \
         {{ row }}{% endfor %}
 
 {% endif %}

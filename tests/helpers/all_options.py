@@ -1,11 +1,8 @@
-"""Tables that set every option of pvegen/pve/options.toml to its example, for each type that has it, except UNTESTED."""
+"""Tables that set every option of pvegen/pve/options.toml to its example, for each type that has it."""
 
 from __future__ import annotations
 
 from pvegen.pve.options import load_options
-
-UNTESTED = {"managed_multipath"}
-"""The keys of Proxmox VE 9.3. The lab has no root of that release, and the fixtures have no API schema of it."""
 
 # The keys that each type needs. Only the directory is enabled, so that no server or disk is required.
 STORAGES = {
@@ -18,6 +15,7 @@ STORAGES = {
     "cifs": 'server = "127.0.0.1"\nshare = "pve"',
     "iscsi": 'portal = "127.0.0.1"\ntarget = "iqn.2004-05.org.example:disks"',
     "iscsidirect": 'portal = "127.0.0.1"\ntarget = "iqn.2004-05.org.example:disks"',
+    "nvmeof": 'portals = ["127.0.0.1", "[::1]:4421"]\nsubsysnqn = "nqn.2014-08.org.example:disks"',
     "zfs": 'portal = "127.0.0.1"\ntarget = "iqn.2004-05.org.example:zfs"\npool = "tank"\nblocksize = "16k"\n'
     'iscsiprovider = "LIO"',
     "esxi": 'server = "127.0.0.1"\nusername = "root"',
@@ -31,7 +29,7 @@ REALMS = {
 
 
 def format_examples(kind: str, object_type: str = "") -> str:
-    options = [(key, one) for key, one in load_options()[kind].items() if key not in UNTESTED]
+    options = load_options()[kind].items()
     return "".join(f"{key} = {one.example}\n" for key, one in options if not one.types or object_type in one.types)
 
 

@@ -11,6 +11,7 @@ from pvegen.pve import access as pve_access
 from pvegen.pve.versions import get_version_range, parse_version
 from pvegen.tables.access.model import Acl, Pool, Realm, User
 from pvegen.tables.access.realm_subjects import find_creating_realm
+from pvegen.tables.access.token_policy import check_tokens_fit_policy
 from pvegen.tables.disks.derivation import find_pool_storages
 
 
@@ -23,6 +24,7 @@ def check_access_control(context: CheckContext) -> None:
     for number, user in enumerate(context.description.user):
         _check_user(context, ("user", number), user)
     _check_api_tokens(context)
+    check_tokens_fit_policy(context)
     for number, acl in enumerate(context.description.acl):
         _check_acl(context, ("acl", number), acl)
     _check_acl_propagation_conflicts(context)

@@ -357,7 +357,7 @@ class Pool(Table):
     )
     storages: tuple[str, ...] = declare_optional_key(
         ListOf(kinds_cluster.STORAGE_ID),
-        "Storages to add to the pool. Its guests and other storages are left unchanged.",
+        "Storages to add to the pool. Its guests, VNets and other storages are left unchanged.",
         example='["data"]',
         applied_to="`pool:`",
         default=(),

@@ -20,6 +20,7 @@ from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_ra
 from pvegen.script import Step
 from pvegen.tables.access.model import Acl, Realm, Role, User
 from pvegen.tables.access.realm_subjects import find_creating_realm, plan_realm_subjects
+from pvegen.tables.access.token_policy import format_described_policy
 from pvegen.targets import Target
 
 TABLES = ("realm", "role", "group", "user", "token", "pool", "acl")
@@ -49,7 +50,8 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
     """
     description = view.description
     realm_subjects = plan_realm_subjects(description, target)
-    return _plan_case_insensitive_users(view, target) | {
+    optional_values = _plan_case_insensitive_users(view, target) | _plan_token_policy(view, target)
+    return optional_values | {
         "maker": view.nodes[0].name,
         "needs": list(_list_version_requirements(view, target)),
         "lost": list(_list_removed_privileges(view, target)),
@@ -82,6 +84,16 @@ def _plan_case_insensitive_users(view: View, target: Target) -> dict[str, Any]:
     realms = tuple(f"@{realm.name}" for realm in view.description.realm if realm.case_sensitive is False)
     users = [escape_non_ascii(user.name) for user in view.description.user if user.name.endswith(realms)]
     return {"case_insensitive": {"since": since, "users": users}} if since and users else {}
+
+
+def _plan_token_policy(view: View, target: Target) -> dict[str, Any]:
+    """Return the arguments of `need_allowed_tokens`, if the nodes may have a token policy."""
+    parts = format_described_policy(view.description, target)
+    tokens = []
+    for token in view.description.token:
+        words = [word for word in _list_pve_options("token", token, "user") if word.startswith(("expire=", "privsep="))]
+        tokens.append(f"{escape_non_ascii(token.identify())}:{':'.join(words)}")
+    return {"token_policy": {"parts": parts, "tokens": tokens}} if tokens and parts is not None else {}
 
 
 def _plan_role(role: Role) -> dict[str, Any]:

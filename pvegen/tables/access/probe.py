@@ -131,6 +131,9 @@ def import_user_config(
 
     notes = _drop_unreferenced_ldap_accounts(tables, realms, with_all_users=with_all_users)
     notes |= _drop_settings_of_realms(tables["user"], realms, groups_by_user)
+    for number, pool in enumerate(tables["pool"]):
+        if networks := pool.pop("network", None):
+            notes["pool", number] = [import_message("option", option=f"network {networks}")]
     return {kind: entries for kind, entries in tables.items() if entries}, notes
 
 
@@ -157,8 +160,11 @@ def _parse_user_config(lines: Sequence[str]) -> tuple[Tables, dict[str, list[str
             name, privileges, *_ = fields
             tables[kind].append({"name": name, "privileges": split_list(privileges)})
         elif kind == "pool":
-            name, comment, _guests, storages, *_ = fields
-            tables[kind].append(_drop_empty_values(name=name, comment=unquote(comment), storages=split_list(storages)))
+            name, comment, _guests, storages, network, *_ = fields
+            pool = _drop_empty_values(
+                name=name, comment=unquote(comment), storages=split_list(storages), network=network
+            )
+            tables[kind].append(pool)
         elif kind == "acl":
             tables[kind].append(_parse_acl(fields))
     return tables, groups_by_user

@@ -12,12 +12,13 @@ from pvegen.describe.derivation.views import find_addresses_in_network
 from pvegen.describe.model.declarations import Table
 from pvegen.document.source import Path
 from pvegen.pve import firewall as pve_firewall
-from pvegen.tables.firewall.kinds import get_ip_version, is_reference
+from pvegen.tables.firewall.kinds import get_ip_version, is_reference, is_usable_rate_limit
 from pvegen.tables.firewall.model import FirewallRule
 
 _VERDICTS = ("ACCEPT", "DROP", "REJECT")
 _FORWARD_VERDICTS = ("ACCEPT", "DROP")
 _BLOCKING_VERDICTS = ("DROP", "REJECT")
+_MAX_SYN_LIMIT = 1000000
 _GROUP_RULE_KEYS = ("type", "action", "iface", "enable", "comment")
 
 
@@ -39,6 +40,7 @@ def check_firewall(context: CheckContext) -> None:
     for number, node in enumerate(description.node):
         _check_versions(context, ("node", number, "firewall"), node.firewall)
         _check_logins_pass(context, number)
+    _check_limits(context)
 
     for path, rules in _list_rule_lists(context):
         seen: dict[object, Path] = {}
@@ -185,6 +187,19 @@ def _check_versions(context: CheckContext, path: Path, table: Table) -> None:
                 context.report("target_lacks_option", (*path, key), key=name, since=since)
 
 
+def _check_limits(context: CheckContext) -> None:
+    """Warn about limits that iptables cannot apply. Only since pve-firewall 6.0.8 does Proxmox VE reject them."""
+    limit = context.description.firewall.log_ratelimit
+    if limit and not is_usable_rate_limit(limit):
+        context.report("log_rate_limit_out_of_range", ("firewall", "log_ratelimit"), value=limit)
+    for number, node in enumerate(context.description.node):
+        for key in ("protection_synflood_rate", "protection_synflood_burst"):
+            if (getattr(node.firewall, key) or 0) > _MAX_SYN_LIMIT:
+                context.report(
+                    "syn_flood_limit_too_high", ("node", number, "firewall", key), key=key, limit=_MAX_SYN_LIMIT
+                )
+
+
 def _identify_rule(rule: FirewallRule) -> tuple[str, ...]:
     """Return a value that is equal for duplicate rules. `log = "nolog"` is the same as no `log`."""
     values = (getattr(rule, key) for key in rule.KEYS if key not in ("enable", "comment"))
@@ -209,6 +224,8 @@ def _check_rule(context: CheckContext, path: Path, rule: FirewallRule) -> None:
             context.report("invalid_choice", (*path, "action"), key="action", value=rule.action, words=verdicts)
         if rule.type == "forward" and not any(node.firewall.nftables for node in context.description.node):
             context.report("forward_rule_without_nftables", (*path, "type"))
+        if rule.type == "forward" and rule.iface:
+            context.report("forward_rule_with_interface", (*path, "iface"), underline="key")
         _check_protocol(context, path, rule)
         _check_addresses(context, path, rule)
 

@@ -38,6 +38,18 @@ _LIMIT = "(?:enable=[01]|burst=[0-9]{1,5}|rate=[1-9][0-9]{0,4}/(?:second|minute|
 RATE_LIMIT = make_regex_value_type(
     "rate limit", f"(?=.*enable=|[01])(?:[01]|{_LIMIT})(?:,{_LIMIT}){{0,2}}", error_name="invalid_log_rate_limit"
 )
+_SECONDS = {"second": 1, "minute": 60, "hour": 3600, "day": 86400}
+
+
+def is_usable_rate_limit(text: str) -> bool:
+    """Return whether iptables can apply a RATE_LIMIT (verify_log_ratelimit in PVE::Firewall)."""
+    parts = {name or "enable": value for name, _, value in (part.rpartition("=") for part in text.split(","))}
+    count, _, unit = parts.get("rate", "1/second").partition("/")
+    # iptables counts in 1/10000 seconds, and takes a burst of 0 for 5.
+    interval = 10000 * _SECONDS[unit] // int(count)
+    burst = int(parts.get("burst", 0)) or 5
+    fits = interval > 0 and interval * burst // 10000 <= 0xFFFFFFFF // 32000
+    return burst <= 10000 and (fits or parts["enable"] == "0")
 
 
 def is_reference(text: str) -> bool:

@@ -10,6 +10,7 @@ from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 from pvegen.pve import storage as pve_storage
 from pvegen.pve.immutable import is_immutable_setting
+from pvegen.pve.versions import target_lacks_feature
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 
@@ -26,6 +27,8 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
         return edit.set_risk(Risk.LEFT_UNCHANGED, lambda step: step.step == "downloads")
     if edit.kind != "changed" or is_immutable_setting(edit.old.description, edit.path):
         return None
+    if _changes_fixed_esxi_server(edit):
+        return edit.set_risk(Risk.IMMUTABLE, lambda step: step.risk == Risk.CLUSTER_WIDE)
     if not _may_cut_off_volumes(edit.old.description, edit.path, edit.was, _get_new_value(edit)):
         return None
     return edit.set_risk(Risk.VOLUMES, lambda step: step.risk == Risk.CLUSTER_WIDE)
@@ -43,6 +46,12 @@ def refine_risk(edit: Edit) -> dict[Risk, Risk]:
     else:
         is_shorter = pve_storage.keeps_fewer_backups(old, new, str(edit.path[-1]))
     return {Risk.CLUSTER_WIDE: Risk.PRUNES_BACKUPS} if is_shorter else {}
+
+
+def _changes_fixed_esxi_server(edit: Edit) -> bool:
+    """Returns whether the edit changes the server of an ESXi storage, which the target's newest release refuses."""
+    is_esxi_server = edit.path[-1] == "server" and edit.old.description.storage[edit.entry_index].type == "esxi"
+    return is_esxi_server and not target_lacks_feature(edit.new.target, pve_storage.FIXED_ESXI_SERVER_SINCE)
 
 
 def _get_new_value(edit: Edit) -> Any:

@@ -8,7 +8,7 @@ from .guest import Guest
 
 DRIVE = re.compile(r"(ide|sata|scsi|virtio|efidisk|tpmstate|unused)\d+|vmstate")
 MOUNT_POINT = re.compile(r"rootfs|(mp|unused)\d+")
-SHARED_TYPES = {"nfs", "cifs", "rbd", "cephfs", "iscsi", "iscsidirect", "glusterfs", "zfs", "pbs"}
+SHARED_TYPES = {"nfs", "cifs", "rbd", "cephfs", "iscsi", "iscsidirect", "nvmeof", "glusterfs", "zfs", "pbs"}
 MAPPING_FILES = {"usb": "usb", "hostpci": "pci", "virtiofs": "directory"}
 
 

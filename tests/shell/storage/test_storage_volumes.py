@@ -147,15 +147,15 @@ def test_diff_and_scripts_agree_on_the_keys_that_are_always_safe(pve: Path) -> N
         ('nodes = ["pve1"]', 'nodes = ["pve1", "pve2"]', "shared"),
         ('content = ["images", "rootdir"]', 'content = ["images"]', "volumes"),
         ('content = ["images"]', 'content = ["images", "rootdir"]', "shared"),
+        ('content = ["images"]', 'content = ["vm-vol"]', "volumes"),
+        ('content = ["vm-vol"]', 'content = ["images"]', "shared"),
         ("", "krbd = true", "shared"),
     ],
 )
 def test_diff_states_the_risk_for_volumes(old: str, new: str, risk: str, tmp_path: Path) -> None:
     table = '[[storage]]\nid = "ceph"\ntype = "rbd"\npool = "guests"\nmonhost = ["10.0.0.21"]\n'
-    views = [
-        workstation.load_view_from_text(describe_cluster(1, 2, more=f"{table}{keys}\n"), tmp_path)
-        for keys in (old, new)
-    ]
+    head = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+    views = [workstation.load_view_from_text(head + f"{table}{keys}\n", tmp_path) for keys in (old, new)]
     assert [change.risk for change in compare_views(*views).changes] == [risk]
 
 
@@ -168,9 +168,24 @@ def test_diff_states_the_risk_for_snippets(tmp_path: Path) -> None:
     assert [change.risk for change in compare_views(*views).changes] == ["volumes"]
 
 
-def test_the_narrower_content_types_also_hold_volumes() -> None:
-    records = "pve1 qemu-server 100 - scsi0 nas:a\npve1 lxc 200 - rootfs nas:b"
+@pytest.mark.parametrize(
+    ("change", "cut"),
+    [
+        ("content ct-vol,vm-state,vm-vol images", [2]),
+        ("content images,rootdir ct-vol,vm-vol", [1]),
+        ("content images,rootdir rootdir,vm-state", [0]),
+        ("content vm-vol iso,vm-vol", []),
+        ("portals 10.0.0.9 10.0.0.9:4420,10.0.1.9", []),
+        ("portals 10.0.0.9 10.0.1.9", [0, 1, 2]),
+    ],
+)
+def test_narrower_content_types_and_nvme_portals_cut_off_only_their_volumes(change: str, cut: list[int]) -> None:
+    records = [
+        "pve1 qemu-server 100 - scsi0 nas:100/vm-100-disk-0.raw",
+        "pve1 qemu-server 100 old vmstate nas:100/vm-100-state-old.raw",
+        "pve1 lxc 200 - rootfs nas:200/vm-200-disk-0.raw",
+    ]
     commands = f"""{read_chapters("storage-volumes")}
         changed_storage=nas node=pve1
-        echo '{records}' | select_cut_volumes content ct-vol,vm-vol images"""
-    assert run_runtime(commands).splitlines() == records.splitlines()[1:]
+        printf '%s\\n' {shlex.join(records)} | select_cut_volumes {change}"""
+    assert run_runtime(commands).splitlines() == [records[number] for number in cut]

@@ -29,16 +29,19 @@ TYPES = {
     "pbs": 'server = "10.0.0.9"\ndatastore = "main"\nusername = "pve@pbs"',
     "iscsidirect": 'portal = "10.0.0.9"\ntarget = "iqn.2004-05.org.example:disks"',
     "zfs": 'portal = "10.0.0.9"\ntarget = "iqn.2004-05.org.example:zfs"\npool = "tank"\nblocksize = "16k"\niscsiprovider = "iet"',
+    "nvmeof": 'portals = ["10.0.0.9", "[fd00::9]:4421"]\nsubsysnqn = "nqn.2014-08.org.example:disks"',
     "esxi": 'server = "10.0.0.9"\nusername = "root"',
 }
 """The required keys of each storage type."""
 UNSUPPORTED_TYPES = {
-    "alt-p8": {"btrfs", "cifs", "cephfs", "pbs", "esxi"},
-    "alt-p8-pve5": {"btrfs", "cifs", "cephfs", "pbs", "esxi"},
-    "alt-p9": {"btrfs", "esxi"},
-    "alt-p10": {"esxi"},
-    "pve-7": {"esxi"},
-    "pve-6": {"btrfs", "esxi"},
+    "alt-p8": {"btrfs", "cifs", "cephfs", "pbs", "esxi", "nvmeof"},
+    "alt-p8-pve5": {"btrfs", "cifs", "cephfs", "pbs", "esxi", "nvmeof"},
+    "alt-p9": {"btrfs", "esxi", "nvmeof"},
+    "alt-p10": {"esxi", "nvmeof"},
+    "alt-p11": {"nvmeof"},
+    "pve-8": {"nvmeof"},
+    "pve-7": {"esxi", "nvmeof"},
+    "pve-6": {"btrfs", "esxi", "nvmeof"},
 }
 """The storage types that each target does not support."""
 

@@ -10,14 +10,19 @@ from typing import Any
 import pytest
 import tomli_w
 
+from pvegen.compat.output.recorded_defaults import RECORDED_DEFAULTS
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.load import load_description_text
+from pvegen.describe.model import kinds
+from pvegen.describe.model.declarations import Table, declare_table, declare_toml_key
+from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.document.source import Source
 from pvegen.output.manifest import (
     MANIFEST,
     SUMS,
     Script,
+    convert_to_plain_data,
     hash_description,
     list_built_files,
     parse_manifest,
@@ -110,9 +115,28 @@ def damage_random_value(data: Any, chance: random.Random) -> None:
 
 
 def test_new_keys_do_not_change_the_checksum_of_a_released_description() -> None:
-    """pvegen finds the description of a built folder by this checksum. A new key must have the default None."""
+    """pvegen finds the description of a built folder by this checksum."""
     text = 'format = 1\n[cluster]\nname = "one"\ntarget = "pve-9"\n[[node]]\nname = "pve1"\naddress = "10.0.0.1/24"\n'
     view = load_description_text("cluster.toml", text, as_baseline=True).view
     assert (
         view and hash_description(view) == "c93bc32c97309a23929ed5de85604ea9bfac2ff37e67a984441a877a7ba5d7bb"
     )  # 0.4.0
+
+
+@pytest.mark.parametrize(("default", "other"), [(False, True), (14, 0), ("daily", "weekly")])
+def test_a_new_key_is_recorded_only_if_it_differs_from_its_default(default: object, other: object) -> None:
+    class Inner(Table):
+        key = declare_toml_key(kinds.ANY_TEXT, "", applied_to="", example="", default=default)
+
+    class Outer(Table):
+        inner = declare_table(Inner, "")
+
+    assert convert_to_plain_data(Outer(inner=Inner())) == {}
+    assert convert_to_plain_data(Outer(inner=Inner(key=other))) == {"inner": {"key": other}}
+
+
+def test_each_recorded_default_names_an_existing_class_and_key() -> None:
+    """Renaming a class without its entry would change the checksums of existing descriptions."""
+    keys = {(table.__name__, name) for _, table, _ in list_tables() for name in table.KEYS}
+    recorded = {(table, name) for table, names in RECORDED_DEFAULTS.items() for name in names}
+    assert recorded <= keys and len(recorded) == 28

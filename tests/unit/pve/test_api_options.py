@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from helpers import all_options, api_schema
+from helpers import api_schema
 
 from pvegen.describe.model.lookup import list_tables
 from pvegen.pve import access, storage
@@ -93,9 +93,6 @@ def test_declared_options_have_the_real_names_choices_types_and_versions() -> No
         table = "realm" if kind == "sync" else kind
         for key, option in options.items():
             name = f"{option.name}.{option.part}".rstrip(".")
-            if key in all_options.UNTESTED:
-                assert option.since == "9.3" and name not in SCHEMA[table]["options"]
-                continue
             choices = SCHEMA[table]["options"][name]
             if choices:
                 assert set(option.kind.removeprefix("numbers ").replace(" ", "|").split("|")) <= set(choices.split("|"))

@@ -12,12 +12,14 @@ from helpers.pve_values import load_view, plan_step_values
 from pvegen import targets
 from pvegen.describe.load import load_description_text
 from pvegen.pve.immutable import is_immutable_setting
+from pvegen.pve.options import load_options
 from pvegen.tables.install import answers
 
 HEAD = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
 JOB = '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "02:00"\nkeep_last = 3\n'
 NFS = '[[storage]]\nid = "nfs"\ntype = "nfs"\nserver = "10.0.0.9"\nexport = "/srv"\n'
 LVM = '[[storage]]\nid = "lvm"\ntype = "lvm"\nvgname = "data"\n'
+LVM_FACTS = ["storage lvm: data", "storage vgname data"]
 CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
 DISK = '"/dev/disk/by-id/ata-one"'
 INSTALL = '[network]\ngateway = "10.0.0.254"\nnameservers = ["10.0.0.254"]\n[install]\ncountry = "at"\nmailto = "ops@example.org"\ndisks = ["sda"]\n'
@@ -61,14 +63,46 @@ def test_managed_multipath_is_imported_and_needs_proxmox_ve_9() -> None:
     assert list_errors(text.replace("pve-9", "pve-8")) == [("PVE606", "managed_multipath")]
 
 
+@pytest.mark.parametrize(
+    ("facts", "line", "key"),
+    [
+        (["option token-policy: max-lifetime=600"], "token_policy_max_lifetime = 600", "token_policy_max_lifetime"),
+        (["option next-id: enforce=1,lower=200"], "next_id_enforce = true", "next_id_enforce"),
+        ([*LVM_FACTS, "storage on-volume-remove discard=1"], "on_volume_remove_discard = true", "on_volume_remove_discard"),
+        ([*LVM_FACTS, "storage content ct-vol,vm-state"], 'content = ["ct-vol", "vm-state"]', 1),
+        ([*LVM_FACTS, "storage saferemove_throughput 100m"], 'saferemove_throughput = "100m"', None),
+        ([*LVM_FACTS, "storage saferemove_throughput -1024"], "saferemove_throughput = -1024", None),
+        (["storage nvmeof: array", "storage portals 10.0.0.9,[fd00::9]", "storage subsysnqn nqn.2014-08.org.example:a"],
+         'portals = ["10.0.0.9", "[fd00::9]"]', "type"),
+        (["job vzdump: quiet", "job schedule 02:00", "job all 1", "job storage local", "job notification-mode none"],
+         'notification_mode = "none"', "notification_mode"),
+        (["account group:ops:::", "account acl:1:/nodes/pve1/certificates:@ops:PVEAdmin:"],
+         'path = "/nodes/pve1/certificates"', "path"),
+    ],
+)  # fmt: skip
+def test_a_newer_value_is_imported_and_rejected_only_where_it_is_unknown(
+    facts: list[str], line: str, key: object
+) -> None:
+    text = import_as_toml(extend_facts(*facts))
+    assert line in text.splitlines() and list_errors(text) == [], text
+    assert [found for _, found in list_errors(text.replace("pve-9", "pve-8"))][-1:] == [key] * (key is not None)
+
+
+def test_the_vnets_of_a_pool_are_kept_as_a_comment() -> None:
+    text = import_as_toml(extend_facts("account pool:web::::vnet/red/web,vnet/red/db/10:"))
+    assert tomllib.loads(text)["pool"] == [{"name": "web"}]
+    assert any(line.startswith("#") and "vnet/red/web,vnet/red/db/10" in line for line in text.splitlines())
+
+
 def test_an_option_is_an_error_on_a_target_that_lacks_it() -> None:
     text = HEAD + all_options.format_tables()
     assert list_errors(text) == []
     errors = list_errors(text.replace("pve-9", "pve-8"))
-    assert {code for code, _ in errors} == {"PVE606"}
+    assert {code for code, key in errors if key != "type"} == {"PVE606"}
     assert {key for _, key in errors} == {
         "audiences", "location_latitude", "location_longitude", "location_name", "replication_network",
-        "replication_type", "saferemove_stepsize", "snapshot_as_volume_chain",
+        "replication_type", "saferemove_stepsize", "snapshot_as_volume_chain", "managed_multipath",
+        "on_volume_remove_discard", "type", *(key for key in load_options()["datacenter"] if "token_policy" in key),
     }  # fmt: skip
 
 
