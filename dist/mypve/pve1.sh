@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='57a3061977016b0d770d2fd5b6df176a410a5daf91ec7331c478c84660855f67'
+digest='474dd98543dd65c2f822e2d138008a33c9436c11668c31bfb44279f6c1fe79f1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1674,7 +1674,7 @@ create_cluster() {
 
 # ---------------------------------------------------------------------------
 # Deleted objects: those that an applied description had, and this one lacks. The code of exclusive tables removes them.
-# CHAPTER deleted-objects 8637c1793e9b8eb5fec4c7269a2589925e7d97beb5483202ba3665dda1fb3aa2
+# CHAPTER deleted-objects 26f69fa79f2673437f7b5a56f113d2c310ca6c34c763e1082b49dfcf9e258a6e
 
 # How each kind of object is removed, and the arguments for cluster_values. exclusive/model.awk explains the rules.
 removal_rules='kind acl acl/ user.cfg acl
@@ -1738,7 +1738,7 @@ kind pool pool/ user.cfg pool
 command pool pvesh delete /pools/{id}
 nested pool pvesh delete /pools --poolid {id}
 also pool the permissions on it
-kind storage storage/ storage.cfg dir,btrfs,lvm,lvmthin,zfspool,nfs,cifs,iscsi,iscsidirect,zfs,rbd,cephfs,pbs,esxi
+kind storage storage/ storage.cfg dir,btrfs,lvm,lvmthin,zfspool,nfs,cifs,iscsi,iscsidirect,nvmeof,zfs,rbd,cephfs,pbs,esxi
 command storage pvesm remove {id}
 also storage its password and keys, its pool memberships and the permissions on it
 built-in storage/ local
@@ -1885,7 +1885,7 @@ need_name_servers() {
 #   remove      it can be removed              unplanned   it could be, but the plan of this run lacks it
 #   leaving     Proxmox VE is removing it      waits       other objects must be created or removed first
 # Any other verdict names an obstacle that needs a manual step, such as in-use. $removal_cause has the details.
-# CHAPTER exclusive f6bd6612febc659f12e41807a799ef44d3ad18d110fe30671071f7f8f8349737
+# CHAPTER exclusive ff5ad9563c8bb640d2958e28f07ec47ad6f77c5a87a00569981c47a93f00029b
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
 # history of applied scripts keeps an older script from removing what a newer one has added.
@@ -2715,11 +2715,12 @@ function normalize_path(path) {
     return path
 }
 
-# A shared volume group without "base" may be on any iSCSI storage, as it is when multipath lies in between.
+# A shared volume group without "base" may be on any SAN storage, as it is when multipath lies in between.
 function link_possible_bases(name,    other) {
     if (get_value(name, "type") !~ /^lvm(,|$)/ || !is_enabled(get_value(name, "shared"))) return
     if (get_value(name, "base") ~ /[^,]/) return
-    for (other in IsUndescribed) if (other ~ /^storage\// && Object[other, "type"] == "iscsi") add_user(other, name)
+    for (other in IsUndescribed)
+        if (other ~ /^storage\// && Object[other, "type"] ~ /^(iscsi|nvmeof)$/) add_user(other, name)
 }
 
 # --- exclusive/grants.awk
@@ -3081,7 +3082,7 @@ function get_placeholder(name, key,    holder) {
 }
 '
 
-default_content='dir=images,rootdir btrfs=images,rootdir lvm=images lvmthin=images,rootdir zfspool=images,rootdir nfs=images cifs=images iscsi=images iscsidirect=images zfs=images rbd=images cephfs=backup pbs=backup esxi=import'
+default_content='dir=images,rootdir btrfs=images,rootdir lvm=images lvmthin=images,rootdir zfspool=images,rootdir nfs=images cifs=images iscsi=images iscsidirect=images nvmeof=images zfs=images rbd=images cephfs=backup pbs=backup esxi=import'
 
 # find_removals: sets $removals. If anything cannot be read, it reports that and fails.
 find_removals() {
@@ -4183,7 +4184,7 @@ is_api_port_rejected() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 5b39be43adf9b1e99bc7593c1bd867b7d30ba5695812f88947836cdb90ae5615
+# CHAPTER objects b4531589a5142d7ab2737e1a7ba141eb060dc58adeed5752b8902d1fd2316ea4
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -4776,7 +4777,7 @@ note_applied_keys() {
 # --- The present values of an object, and which of them may be shown
 
 # Each line is "FILE OPTION,OPTION... [FORM]". Any other option, or a value of another form, may hold a credential.
-harmless_options="storage.cfg base,blocksize,content,data-pool,datastore,disable,domain,export,fingerprint,fs-name,fuse,is_mountpoint,iscsiprovider,krbd,maxfiles,mkdir,monhost,namespace,nocow,nodes,path,pool,port,prune-backups,saferemove,share,shared,smbversion,sparse,subdir,target,thinpool,vgname,bwlimit,comstar_hg,comstar_tg,content-dirs,create-base-path,create-subdirs,format,lio_tpg,managed-multipath,max-protected-backups,mountpoint,nowritecache,preallocation,saferemove-stepsize,saferemove_throughput,skip-cert-verification,snapshot-as-volume-chain,tagged_only,zfs-base-path
+harmless_options="storage.cfg base,blocksize,content,data-pool,datastore,disable,domain,export,fingerprint,fs-name,fuse,is_mountpoint,iscsiprovider,krbd,maxfiles,mkdir,monhost,namespace,nocow,nodes,path,pool,port,portals,prune-backups,saferemove,share,shared,smbversion,sparse,subdir,subsysnqn,target,thinpool,vgname,bwlimit,comstar_hg,comstar_tg,content-dirs,create-base-path,create-subdirs,fast-io-fail-tmo,format,lio_tpg,managed-multipath,max-protected-backups,mountpoint,nowritecache,on-volume-remove,preallocation,saferemove-stepsize,saferemove_throughput,skip-cert-verification,snapshot-as-volume-chain,tagged_only,zfs-base-path
 storage.cfg portal,server ^([][A-Za-z0-9._:-]+)\$
 storage.cfg username ^([^%<]+)\$
 storage.cfg options ^(([a-z][a-z0-9_]*|(acdirmax|acdirmin|acregmax|acregmin|actimeo|addr|backupgid|backupuid|bsize|cache|clientaddr|closetimeo|cred|credentials|cruid|dir_mode|dom|domain|echo_interval|file_mode|gid|handletimeout|iocharset|ip|local_lock|lookupcache|max_channels|max_connect|max_credits|minorversion|mounthost|mountport|mountproto|mountvers|namlen|nconnect|nfsvers|port|proto|rasize|retrans|retry|rsize|sec|timeo|uid|vers|workgroup|wsize|xprtsec)=[A-Za-z0-9._:/+-]+)(,([a-z][a-z0-9_]*|(acdirmax|acdirmin|acregmax|acregmin|actimeo|addr|backupgid|backupuid|bsize|cache|clientaddr|closetimeo|cred|credentials|cruid|dir_mode|dom|domain|echo_interval|file_mode|gid|handletimeout|iocharset|ip|local_lock|lookupcache|max_channels|max_connect|max_credits|minorversion|mounthost|mountport|mountproto|mountvers|namlen|nconnect|nfsvers|port|proto|rasize|retrans|retry|rsize|sec|timeo|uid|vers|workgroup|wsize|xprtsec)=[A-Za-z0-9._:/+-]+))*)\$
@@ -4785,10 +4786,10 @@ domains.cfg server1,server2 ^([][A-Za-z0-9._:-]+)\$
 domains.cfg issuer-url ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
 domains.cfg tfa ^((type=oath|(digits|step)=[0-9]+)(,(type=oath|(digits|step)=[0-9]+))*)\$
 domains.cfg cert,certkey ^(/[A-Za-z0-9._/-]+)\$
-user.cfg comment,email,enable,expire,firstname,groups,lastname,path,privs,privsep,propagate,roles,storage,tokens,users,vms
+user.cfg comment,email,enable,expire,firstname,groups,lastname,network,path,privs,privsep,propagate,roles,storage,tokens,users,vms
 jobs.cfg all,comment,compress,dow,dumpdir,enabled,exclude,mailto,maxfiles,mode,node,notes-template,notification-policy,notification-target,pool,prune-backups,quiet,realm,remove-vanished,schedule,scope,starttime,stop,storage,vmid,enable-new,bwlimit,exclude-path,fleecing,ionice,lockwait,mailnotification,notification-mode,pbs-change-detection-mode,performance,pigz,protected,remove,repeat-missed,stdexcludes,stopwait,tmpdir,zstd
 jobs.cfg script ^(/[A-Za-z0-9._/-]+)\$
-datacenter.cfg console,crs,description,email_from,ha,keyboard,language,mac_prefix,max_workers,migration,migration_unsecure,next-id,bwlimit,consent-text,fencing,location,notify,registered-tags,replication,tag-style,u2f,user-tag-access,webauthn
+datacenter.cfg console,crs,description,email_from,ha,keyboard,language,mac_prefix,max_workers,migration,migration_unsecure,next-id,bwlimit,consent-text,fencing,location,notify,registered-tags,replication,tag-style,token-policy,u2f,user-tag-access,webauthn
 datacenter.cfg http_proxy ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
 corosync.conf algorithm,cluster_name,config_version,expected_votes,host,ip_version,knet_link_priority,link_mode,linknumber,model,name,nodeid,provider,quorum_votes,ring0_addr,ring1_addr,ring2_addr,ring3_addr,ring4_addr,ring5_addr,ring6_addr,ring7_addr,ringnumber,token_coefficient,transport,two_node,votes,allow_downscale,auto_tie_breaker,debug,last_man_standing,mcastport,rrp_mode,secauth,tls,to_syslog,token,version,wait_for_all
 ha/groups.cfg comment,nodes,nofailback,restricted
@@ -4808,7 +4809,7 @@ sdn/ipams.cfg fingerprint,section
 sdn/ipams.cfg url ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
 sdn/dns.cfg fingerprint,reversemaskv6,ttl
 sdn/dns.cfg url ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
-sdn/zones.cfg advertise-subnets,bridge,bridge-disable-mac-learning,controller,dhcp,disable-arp-nd-suppression,dns,dnszone,exitnodes,exitnodes-local-routing,exitnodes-primary,fabric,ipam,mac,mtu,nodes,peers,reversedns,rt-import,secondary-controllers,tag,vlan-protocol,vrf-vxlan,vxlan-port
+sdn/zones.cfg advertise-subnets,bridge,bridge-disable-mac-learning,controller,ct-zone,dedicated-vrf,dhcp,disable-arp-nd-suppression,dns,route,dnszone,exitnodes,exitnodes-local-routing,exitnodes-primary,fabric,ipam,mac,mtu,nodes,peers,reversedns,rt-import,secondary-controllers,tag,vlan-protocol,vrf-vxlan,vxlan-port
 sdn/vnets.cfg alias,isolate-ports,tag,vlanaware,zone
 sdn/subnets.cfg dhcp-dns-server,dhcp-range,dnszoneprefix,gateway,snat,vnet
 priv/acme/plugins.cfg api,disable,nodes,validation-delay
@@ -4817,8 +4818,11 @@ priv/acme directory ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]
 
 # The meaning of missing options. Each line is "FILE OPTION VALUE", or "FILE OPTION+ PARTS" for a property string.
 option_defaults='datacenter.cfg crs+ ha=basic,ha-rebalance-on-start=0,ha-auto-rebalance=0,ha-auto-rebalance-threshold=30,ha-auto-rebalance-method=bruteforce,ha-auto-rebalance-hold-duration=3,ha-auto-rebalance-margin=10
+datacenter.cfg next-id+ unique=0,enforce=0
+datacenter.cfg token-policy+ require-expiry=0,default-to-max-lifetime=0,disallow-expiry-extension=0,allow-extension-on-regenerate=0,require-privilege-separation=0
 datacenter.cfg tag-style+ case-sensitive=0,ordering=alphabetical,shape=circle
 datacenter.cfg webauthn+ allow-subdomains=1
+storage.cfg on-volume-remove+ discard=0
 storage.cfg prune-backups+ keep-last=0,keep-hourly=0,keep-daily=0,keep-weekly=0,keep-monthly=0,keep-yearly=0
 jobs.cfg enabled 1
 jobs.cfg mode snapshot
@@ -4938,7 +4942,7 @@ find_reset_keys() {
         'storage/'*) possible_resets='skip-cert-verification=0' ;;
         'realm/'*) possible_resets='autocreate=0 audiences' ;;
         'token/'*) possible_resets='privsep=1' ;;
-        'options'*) possible_resets='migration.type=secure replication.type=secure' ;;
+        'options'*) possible_resets='migration.type=secure replication.type=secure token-policy.allow-extension-on-regenerate=0 token-policy.default-to-max-lifetime=0' ;;
         'job/'*) possible_resets='enabled=1 exclude exclude-path node' ;;
         'replication.cfg/'*) possible_resets='disable=0' ;;
         'status.cfg/'*) possible_resets='verify-certificate=1 otel-verify-ssl=1' ;;
@@ -5028,7 +5032,7 @@ expect_stated_options() {
         site-*) return 0 ;;
         *:'storage/'*) judged_options='shared smbversion' ;;
         *:'realm/'*) judged_options='groups-claim groups-autocreate sslversion' ;;
-        *:'job/'*) judged_options='script' ;;
+        *:'job/'*) judged_options='script notification-mode' ;;
         *:'status.cfg/'*) judged_options='influxdbproto otel-protocol' ;;
         *:'notifications.cfg/'*) judged_options='mode disable' ;;
         *) return 0 ;;
@@ -6640,7 +6644,7 @@ activate_sdn_drafts() {
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys e5574c84d640e6e40bf7f8f4980c89802a226feac8270f9ece76a95fcd4a2512
+# CHAPTER stated-keys c5729b8ef49aa936d127c7857a6684de2c16a28aa5ad51c6d498483666ace0fd
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -6688,11 +6692,13 @@ is_safe_value() {
         'ceph.pool.min_size=[2-9]' ceph.pool.min_size=10 storage.shared= storage.shared=0 \
         storage.smbversion= storage.smbversion=default 'storage.smbversion=3*' realm.groups-claim= \
         realm.groups-autocreate= realm.groups-autocreate=0 realm.sslversion= \
-        'realm.sslversion=tlsv1_[23]' job.script= status.cfg.influxdbproto= \
-        status.cfg.influxdbproto=udp status.cfg.influxdbproto=https status.cfg.otel-protocol= \
-        status.cfg.otel-protocol=https notifications.cfg.mode= notifications.cfg.mode=tls \
-        notifications.cfg.mode=starttls notifications.cfg.mode=all notifications.cfg.mode=any \
-        notifications.cfg.disable= notifications.cfg.disable=0 notifications.cfg.disable=false; do
+        'realm.sslversion=tlsv1_[23]' job.script= job.notification-mode= job.notification-mode=auto \
+        job.notification-mode=legacy-sendmail job.notification-mode=notification-system \
+        status.cfg.influxdbproto= status.cfg.influxdbproto=udp status.cfg.influxdbproto=https \
+        status.cfg.otel-protocol= status.cfg.otel-protocol=https notifications.cfg.mode= \
+        notifications.cfg.mode=tls notifications.cfg.mode=starttls notifications.cfg.mode=all \
+        notifications.cfg.mode=any notifications.cfg.disable= notifications.cfg.disable=0 \
+        notifications.cfg.disable=false; do
         # shellcheck disable=SC2254 # it is a pattern
         case $1=$2 in $safe_pattern) return 0 ;; esac
     done
@@ -8394,7 +8400,7 @@ read_storages() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-parse_storages 22c9b2d008f9e84e6c609cd950fc6afcd34c1f4b8bab4d705d5ae3e0431830f9
+# CHAPTER shared-parse_storages 266e97145d7961d1bc899c1ffaff3df5cd55b012a1b0665e643810933e893b55
 
 # parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
 # NODES has commas, or is "-" for all nodes. Some types are always shared, and every node has the storage "local"
@@ -8410,7 +8416,7 @@ parse_storages() {
                 id = ids[number]
                 nodes = id == "local" ? "" : option[id, "nodes"]
                 gsub(/[ \t,;]+/, ",", nodes)
-                is_shared = type[id] ~ /^(iscsi|iscsidirect|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
+                is_shared = type[id] ~ /^(iscsi|iscsidirect|nvmeof|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
                 if (option[id, "shared"] == "1") is_shared = 1
                 print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
             }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c640da0850e1795cf60da03bfc37742d97c53f3f4e14ad4ec33250776a8d4e72'
+digest='4da20faf7e489eddd82ca3f412390624870aa6e21d96e51a8738daa758a5dbd7'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6514,7 +6514,7 @@ read_storages() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-parse_storages 22c9b2d008f9e84e6c609cd950fc6afcd34c1f4b8bab4d705d5ae3e0431830f9
+# CHAPTER shared-parse_storages 266e97145d7961d1bc899c1ffaff3df5cd55b012a1b0665e643810933e893b55
 
 # parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
 # NODES has commas, or is "-" for all nodes. Some types are always shared, and every node has the storage "local"
@@ -6530,7 +6530,7 @@ parse_storages() {
                 id = ids[number]
                 nodes = id == "local" ? "" : option[id, "nodes"]
                 gsub(/[ \t,;]+/, ",", nodes)
-                is_shared = type[id] ~ /^(iscsi|iscsidirect|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
+                is_shared = type[id] ~ /^(iscsi|iscsidirect|nvmeof|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
                 if (option[id, "shared"] == "1") is_shared = 1
                 print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
             }

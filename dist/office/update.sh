@@ -6447,7 +6447,7 @@ parse_storages() {
                 id = ids[number]
                 nodes = id == "local" ? "" : option[id, "nodes"]
                 gsub(/[ \t,;]+/, ",", nodes)
-                is_shared = type[id] ~ /^(iscsi|iscsidirect|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
+                is_shared = type[id] ~ /^(iscsi|iscsidirect|nvmeof|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
                 if (option[id, "shared"] == "1") is_shared = 1
                 print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
             }

@@ -6,7 +6,7 @@
 #   remove      it can be removed              unplanned   it could be, but the plan of this run lacks it
 #   leaving     Proxmox VE is removing it      waits       other objects must be created or removed first
 # Any other verdict names an obstacle that needs a manual step, such as in-use. $removal_cause has the details.
-# CHAPTER exclusive f6bd6612febc659f12e41807a799ef44d3ad18d110fe30671071f7f8f8349737
+# CHAPTER exclusive ff5ad9563c8bb640d2958e28f07ec47ad6f77c5a87a00569981c47a93f00029b
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
 # history of applied scripts keeps an older script from removing what a newer one has added.
@@ -836,11 +836,12 @@ function normalize_path(path) {
     return path
 }
 
-# A shared volume group without "base" may be on any iSCSI storage, as it is when multipath lies in between.
+# A shared volume group without "base" may be on any SAN storage, as it is when multipath lies in between.
 function link_possible_bases(name,    other) {
     if (get_value(name, "type") !~ /^lvm(,|$)/ || !is_enabled(get_value(name, "shared"))) return
     if (get_value(name, "base") ~ /[^,]/) return
-    for (other in IsUndescribed) if (other ~ /^storage\// && Object[other, "type"] == "iscsi") add_user(other, name)
+    for (other in IsUndescribed)
+        if (other ~ /^storage\// && Object[other, "type"] ~ /^(iscsi|nvmeof)$/) add_user(other, name)
 }
 
 # --- exclusive/grants.awk
@@ -1202,7 +1203,7 @@ function get_placeholder(name, key,    holder) {
 }
 '
 
-default_content='dir=images,rootdir btrfs=images,rootdir lvm=images lvmthin=images,rootdir zfspool=images,rootdir nfs=images cifs=images iscsi=images iscsidirect=images zfs=images rbd=images cephfs=backup pbs=backup esxi=import'
+default_content='dir=images,rootdir btrfs=images,rootdir lvm=images lvmthin=images,rootdir zfspool=images,rootdir nfs=images cifs=images iscsi=images iscsidirect=images nvmeof=images zfs=images rbd=images cephfs=backup pbs=backup esxi=import'
 
 # find_removals: sets $removals. If anything cannot be read, it reports that and fails.
 find_removals() {

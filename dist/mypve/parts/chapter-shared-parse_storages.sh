@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# CHAPTER shared-parse_storages 22c9b2d008f9e84e6c609cd950fc6afcd34c1f4b8bab4d705d5ae3e0431830f9
+# CHAPTER shared-parse_storages 266e97145d7961d1bc899c1ffaff3df5cd55b012a1b0665e643810933e893b55
 
 # parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
 # NODES has commas, or is "-" for all nodes. Some types are always shared, and every node has the storage "local"
@@ -15,7 +15,7 @@ parse_storages() {
                 id = ids[number]
                 nodes = id == "local" ? "" : option[id, "nodes"]
                 gsub(/[ \t,;]+/, ",", nodes)
-                is_shared = type[id] ~ /^(iscsi|iscsidirect|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
+                is_shared = type[id] ~ /^(iscsi|iscsidirect|nvmeof|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
                 if (option[id, "shared"] == "1") is_shared = 1
                 print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
             }

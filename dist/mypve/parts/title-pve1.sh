@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='57a3061977016b0d770d2fd5b6df176a410a5daf91ec7331c478c84660855f67'
+digest='474dd98543dd65c2f822e2d138008a33c9436c11668c31bfb44279f6c1fe79f1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

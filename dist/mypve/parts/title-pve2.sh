@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c640da0850e1795cf60da03bfc37742d97c53f3f4e14ad4ec33250776a8d4e72'
+digest='4da20faf7e489eddd82ca3f412390624870aa6e21d96e51a8738daa758a5dbd7'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Deleted objects: those that an applied description had, and this one lacks. The code of exclusive tables removes them.
-# CHAPTER deleted-objects 8637c1793e9b8eb5fec4c7269a2589925e7d97beb5483202ba3665dda1fb3aa2
+# CHAPTER deleted-objects 26f69fa79f2673437f7b5a56f113d2c310ca6c34c763e1082b49dfcf9e258a6e
 
 # How each kind of object is removed, and the arguments for cluster_values. exclusive/model.awk explains the rules.
 removal_rules='kind acl acl/ user.cfg acl
@@ -64,7 +64,7 @@ kind pool pool/ user.cfg pool
 command pool pvesh delete /pools/{id}
 nested pool pvesh delete /pools --poolid {id}
 also pool the permissions on it
-kind storage storage/ storage.cfg dir,btrfs,lvm,lvmthin,zfspool,nfs,cifs,iscsi,iscsidirect,zfs,rbd,cephfs,pbs,esxi
+kind storage storage/ storage.cfg dir,btrfs,lvm,lvmthin,zfspool,nfs,cifs,iscsi,iscsidirect,nvmeof,zfs,rbd,cephfs,pbs,esxi
 command storage pvesm remove {id}
 also storage its password and keys, its pool memberships and the permissions on it
 built-in storage/ local

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 5b39be43adf9b1e99bc7593c1bd867b7d30ba5695812f88947836cdb90ae5615
+# CHAPTER objects b4531589a5142d7ab2737e1a7ba141eb060dc58adeed5752b8902d1fd2316ea4
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -593,7 +593,7 @@ note_applied_keys() {
 # --- The present values of an object, and which of them may be shown
 
 # Each line is "FILE OPTION,OPTION... [FORM]". Any other option, or a value of another form, may hold a credential.
-harmless_options="storage.cfg base,blocksize,content,data-pool,datastore,disable,domain,export,fingerprint,fs-name,fuse,is_mountpoint,iscsiprovider,krbd,maxfiles,mkdir,monhost,namespace,nocow,nodes,path,pool,port,prune-backups,saferemove,share,shared,smbversion,sparse,subdir,target,thinpool,vgname,bwlimit,comstar_hg,comstar_tg,content-dirs,create-base-path,create-subdirs,format,lio_tpg,managed-multipath,max-protected-backups,mountpoint,nowritecache,preallocation,saferemove-stepsize,saferemove_throughput,skip-cert-verification,snapshot-as-volume-chain,tagged_only,zfs-base-path
+harmless_options="storage.cfg base,blocksize,content,data-pool,datastore,disable,domain,export,fingerprint,fs-name,fuse,is_mountpoint,iscsiprovider,krbd,maxfiles,mkdir,monhost,namespace,nocow,nodes,path,pool,port,portals,prune-backups,saferemove,share,shared,smbversion,sparse,subdir,subsysnqn,target,thinpool,vgname,bwlimit,comstar_hg,comstar_tg,content-dirs,create-base-path,create-subdirs,fast-io-fail-tmo,format,lio_tpg,managed-multipath,max-protected-backups,mountpoint,nowritecache,on-volume-remove,preallocation,saferemove-stepsize,saferemove_throughput,skip-cert-verification,snapshot-as-volume-chain,tagged_only,zfs-base-path
 storage.cfg portal,server ^([][A-Za-z0-9._:-]+)\$
 storage.cfg username ^([^%<]+)\$
 storage.cfg options ^(([a-z][a-z0-9_]*|(acdirmax|acdirmin|acregmax|acregmin|actimeo|addr|backupgid|backupuid|bsize|cache|clientaddr|closetimeo|cred|credentials|cruid|dir_mode|dom|domain|echo_interval|file_mode|gid|handletimeout|iocharset|ip|local_lock|lookupcache|max_channels|max_connect|max_credits|minorversion|mounthost|mountport|mountproto|mountvers|namlen|nconnect|nfsvers|port|proto|rasize|retrans|retry|rsize|sec|timeo|uid|vers|workgroup|wsize|xprtsec)=[A-Za-z0-9._:/+-]+)(,([a-z][a-z0-9_]*|(acdirmax|acdirmin|acregmax|acregmin|actimeo|addr|backupgid|backupuid|bsize|cache|clientaddr|closetimeo|cred|credentials|cruid|dir_mode|dom|domain|echo_interval|file_mode|gid|handletimeout|iocharset|ip|local_lock|lookupcache|max_channels|max_connect|max_credits|minorversion|mounthost|mountport|mountproto|mountvers|namlen|nconnect|nfsvers|port|proto|rasize|retrans|retry|rsize|sec|timeo|uid|vers|workgroup|wsize|xprtsec)=[A-Za-z0-9._:/+-]+))*)\$
@@ -602,10 +602,10 @@ domains.cfg server1,server2 ^([][A-Za-z0-9._:-]+)\$
 domains.cfg issuer-url ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
 domains.cfg tfa ^((type=oath|(digits|step)=[0-9]+)(,(type=oath|(digits|step)=[0-9]+))*)\$
 domains.cfg cert,certkey ^(/[A-Za-z0-9._/-]+)\$
-user.cfg comment,email,enable,expire,firstname,groups,lastname,path,privs,privsep,propagate,roles,storage,tokens,users,vms
+user.cfg comment,email,enable,expire,firstname,groups,lastname,network,path,privs,privsep,propagate,roles,storage,tokens,users,vms
 jobs.cfg all,comment,compress,dow,dumpdir,enabled,exclude,mailto,maxfiles,mode,node,notes-template,notification-policy,notification-target,pool,prune-backups,quiet,realm,remove-vanished,schedule,scope,starttime,stop,storage,vmid,enable-new,bwlimit,exclude-path,fleecing,ionice,lockwait,mailnotification,notification-mode,pbs-change-detection-mode,performance,pigz,protected,remove,repeat-missed,stdexcludes,stopwait,tmpdir,zstd
 jobs.cfg script ^(/[A-Za-z0-9._/-]+)\$
-datacenter.cfg console,crs,description,email_from,ha,keyboard,language,mac_prefix,max_workers,migration,migration_unsecure,next-id,bwlimit,consent-text,fencing,location,notify,registered-tags,replication,tag-style,u2f,user-tag-access,webauthn
+datacenter.cfg console,crs,description,email_from,ha,keyboard,language,mac_prefix,max_workers,migration,migration_unsecure,next-id,bwlimit,consent-text,fencing,location,notify,registered-tags,replication,tag-style,token-policy,u2f,user-tag-access,webauthn
 datacenter.cfg http_proxy ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
 corosync.conf algorithm,cluster_name,config_version,expected_votes,host,ip_version,knet_link_priority,link_mode,linknumber,model,name,nodeid,provider,quorum_votes,ring0_addr,ring1_addr,ring2_addr,ring3_addr,ring4_addr,ring5_addr,ring6_addr,ring7_addr,ringnumber,token_coefficient,transport,two_node,votes,allow_downscale,auto_tie_breaker,debug,last_man_standing,mcastport,rrp_mode,secauth,tls,to_syslog,token,version,wait_for_all
 ha/groups.cfg comment,nodes,nofailback,restricted
@@ -625,7 +625,7 @@ sdn/ipams.cfg fingerprint,section
 sdn/ipams.cfg url ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
 sdn/dns.cfg fingerprint,reversemaskv6,ttl
 sdn/dns.cfg url ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
-sdn/zones.cfg advertise-subnets,bridge,bridge-disable-mac-learning,controller,dhcp,disable-arp-nd-suppression,dns,dnszone,exitnodes,exitnodes-local-routing,exitnodes-primary,fabric,ipam,mac,mtu,nodes,peers,reversedns,rt-import,secondary-controllers,tag,vlan-protocol,vrf-vxlan,vxlan-port
+sdn/zones.cfg advertise-subnets,bridge,bridge-disable-mac-learning,controller,ct-zone,dedicated-vrf,dhcp,disable-arp-nd-suppression,dns,route,dnszone,exitnodes,exitnodes-local-routing,exitnodes-primary,fabric,ipam,mac,mtu,nodes,peers,reversedns,rt-import,secondary-controllers,tag,vlan-protocol,vrf-vxlan,vxlan-port
 sdn/vnets.cfg alias,isolate-ports,tag,vlanaware,zone
 sdn/subnets.cfg dhcp-dns-server,dhcp-range,dnszoneprefix,gateway,snat,vnet
 priv/acme/plugins.cfg api,disable,nodes,validation-delay
@@ -634,8 +634,11 @@ priv/acme directory ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]
 
 # The meaning of missing options. Each line is "FILE OPTION VALUE", or "FILE OPTION+ PARTS" for a property string.
 option_defaults='datacenter.cfg crs+ ha=basic,ha-rebalance-on-start=0,ha-auto-rebalance=0,ha-auto-rebalance-threshold=30,ha-auto-rebalance-method=bruteforce,ha-auto-rebalance-hold-duration=3,ha-auto-rebalance-margin=10
+datacenter.cfg next-id+ unique=0,enforce=0
+datacenter.cfg token-policy+ require-expiry=0,default-to-max-lifetime=0,disallow-expiry-extension=0,allow-extension-on-regenerate=0,require-privilege-separation=0
 datacenter.cfg tag-style+ case-sensitive=0,ordering=alphabetical,shape=circle
 datacenter.cfg webauthn+ allow-subdomains=1
+storage.cfg on-volume-remove+ discard=0
 storage.cfg prune-backups+ keep-last=0,keep-hourly=0,keep-daily=0,keep-weekly=0,keep-monthly=0,keep-yearly=0
 jobs.cfg enabled 1
 jobs.cfg mode snapshot
@@ -755,7 +758,7 @@ find_reset_keys() {
         'storage/'*) possible_resets='skip-cert-verification=0' ;;
         'realm/'*) possible_resets='autocreate=0 audiences' ;;
         'token/'*) possible_resets='privsep=1' ;;
-        'options'*) possible_resets='migration.type=secure replication.type=secure' ;;
+        'options'*) possible_resets='migration.type=secure replication.type=secure token-policy.allow-extension-on-regenerate=0 token-policy.default-to-max-lifetime=0' ;;
         'job/'*) possible_resets='enabled=1 exclude exclude-path node' ;;
         'replication.cfg/'*) possible_resets='disable=0' ;;
         'status.cfg/'*) possible_resets='verify-certificate=1 otel-verify-ssl=1' ;;
@@ -845,7 +848,7 @@ expect_stated_options() {
         site-*) return 0 ;;
         *:'storage/'*) judged_options='shared smbversion' ;;
         *:'realm/'*) judged_options='groups-claim groups-autocreate sslversion' ;;
-        *:'job/'*) judged_options='script' ;;
+        *:'job/'*) judged_options='script notification-mode' ;;
         *:'status.cfg/'*) judged_options='influxdbproto otel-protocol' ;;
         *:'notifications.cfg/'*) judged_options='mode disable' ;;
         *) return 0 ;;

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Deleted keys that have left an unsafe value. Resetting one could stop a service, so verify fails instead.
 # $state_dir/unsafe-keys has a line "SUBJECT KEY" for each key that was applied with a value not known to be safe.
-# CHAPTER stated-keys e5574c84d640e6e40bf7f8f4980c89802a226feac8270f9ece76a95fcd4a2512
+# CHAPTER stated-keys c5729b8ef49aa936d127c7857a6684de2c16a28aa5ad51c6d498483666ace0fd
 
 # expect_stated_key SUBJECT KIND.KEY DESCRIBED COMMAND...: fails verify if the key is deleted, and the value that the
 # command prints is still unsafe. DESCRIBED is its described value, or empty.
@@ -49,11 +49,13 @@ is_safe_value() {
         'ceph.pool.min_size=[2-9]' ceph.pool.min_size=10 storage.shared= storage.shared=0 \
         storage.smbversion= storage.smbversion=default 'storage.smbversion=3*' realm.groups-claim= \
         realm.groups-autocreate= realm.groups-autocreate=0 realm.sslversion= \
-        'realm.sslversion=tlsv1_[23]' job.script= status.cfg.influxdbproto= \
-        status.cfg.influxdbproto=udp status.cfg.influxdbproto=https status.cfg.otel-protocol= \
-        status.cfg.otel-protocol=https notifications.cfg.mode= notifications.cfg.mode=tls \
-        notifications.cfg.mode=starttls notifications.cfg.mode=all notifications.cfg.mode=any \
-        notifications.cfg.disable= notifications.cfg.disable=0 notifications.cfg.disable=false; do
+        'realm.sslversion=tlsv1_[23]' job.script= job.notification-mode= job.notification-mode=auto \
+        job.notification-mode=legacy-sendmail job.notification-mode=notification-system \
+        status.cfg.influxdbproto= status.cfg.influxdbproto=udp status.cfg.influxdbproto=https \
+        status.cfg.otel-protocol= status.cfg.otel-protocol=https notifications.cfg.mode= \
+        notifications.cfg.mode=tls notifications.cfg.mode=starttls notifications.cfg.mode=all \
+        notifications.cfg.mode=any notifications.cfg.disable= notifications.cfg.disable=0 \
+        notifications.cfg.disable=false; do
         # shellcheck disable=SC2254 # it is a pattern
         case $1=$2 in $safe_pattern) return 0 ;; esac
     done

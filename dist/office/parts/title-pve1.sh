@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='daea04e6f6a3ec3ee1793cad5d7693afb53cef975ee4ee7d2de591ec41169b90'
+digest='7fe3744ae25d55a737994c97f4898d20f15b3b31941c3db8815c6c05d27672ad'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='61db2311de8a1c5c365c4c9296aabe739c1e971eeb1729cc7306fcace3f296b9'
+digest='537d341c22033eac26fbb92708e92573fd294e579eec5c1249b0c0347da99aee'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

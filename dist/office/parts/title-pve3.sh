@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='49dcbf4d791274452f92e0dcae65178401b9bdebd7bc94305956e64a7e1b19e2'
+digest='c2761d541cb5d09e8efae7cb1e74ffb9f85c281ca25da02472aeadb00b41fc89'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -189,7 +189,7 @@ def _check_storage_location_unique(
         if first != here:
             other = context.description.storage[int(first[1])].id
             context.report(
-                "storages_share_location",
+                "storages_share_subsystem" if storage.type == "nvmeof" else "storages_share_location",
                 here,
                 underline="key",
                 value=storage.id,

@@ -21,7 +21,7 @@ def run_guard(folder: Path, present: str, described: str, token: str, setup: str
     shell.record("perl")
     shell.write("/etc/pve/user.cfg", USERS)
     shell.write("/etc/pve/datacenter.cfg", f"token-policy: {present}\n" if present else "")
-    shell.mock("date", f'[ "$1" != +%s ] || exec echo {NOW}; exec /bin/date "$@"')
+    shell.mock("date", f'if [ "$1" = +%s ]; then echo {NOW}; else /bin/date "$@"; fi')
     return shell.run(f"phase=need makes=yes; {setup}; need_allowed_tokens '{described}' 'anna@pve!{token}'").output
 
 

@@ -38,7 +38,6 @@ UNSUPPORTED_TYPES = {
     "alt-p8-pve5": {"btrfs", "cifs", "cephfs", "pbs", "esxi", "nvmeof"},
     "alt-p9": {"btrfs", "esxi", "nvmeof"},
     "alt-p10": {"esxi", "nvmeof"},
-    "alt-p11": {"nvmeof"},
     "pve-8": {"nvmeof"},
     "pve-7": {"esxi", "nvmeof"},
     "pve-6": {"btrfs", "esxi", "nvmeof"},

@@ -12,7 +12,7 @@ USAGE = "pvesh <COMMAND> [ARGS] [OPTIONS]"
 OPTIONS = {
     "language", "keyboard", "console", "email_from", "http_proxy", "mac_prefix", "max_workers", "migration", "ha", "next-id",
     "crs", "description", "delete", "bwlimit", "consent-text", "fencing", "location", "notify", "registered-tags",
-    "replication", "tag-style", "u2f", "user-tag-access", "webauthn",
+    "replication", "tag-style", "token-policy", "u2f", "user-tag-access", "webauthn",
 }  # fmt: skip
 JOB = {
     "id", "schedule", "starttime", "dow", "storage", "mode", "compress", "all", "vmid", "pool", "exclude", "node", "mailto",

@@ -28,7 +28,7 @@ CONTENT = dict.fromkeys(("lvm", "nfs", "cifs", "rbd", "iscsi"), "images") | {"pb
 COMMON = [
     "content", "nodes", "disable", "prune-backups", "maxfiles", "bwlimit", "content-dirs", "create-base-path",
     "create-subdirs", "format", "max-protected-backups", "mountpoint", "preallocation", "saferemove-stepsize",
-    "saferemove_throughput", "snapshot-as-volume-chain", "tagged_only",
+    "saferemove_throughput", "snapshot-as-volume-chain", "tagged_only", "on-volume-remove",
 ]  # fmt: skip
 SECRETS = frozenset({"password"})
 
