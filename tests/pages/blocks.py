@@ -1,9 +1,9 @@
 """Parses pages that a test runs: their commands, the output of each, and the preparations that they need.
 
 A `console` block has commands after prompts (`$ ` on the workstation, `pve1# ` on a node), each followed by its
-output. A line `[...]` replaces omitted lines. A failing command is followed by `echo $?`. A plain
-`pvegen apply` runs on a terminal, and gets the answers that the page shows. Between blocks, hidden
-comments describe the manual steps:
+output. A line `[...]` replaces omitted lines. A failing command is followed by `echo $?`. `pvegen apply`, alone
+or with `--take-back`, runs on a terminal, and gets the answers that the page shows. Between blocks, hidden comments
+describe the manual steps:
 
     <!-- test: file NAME -->            the next block is the text of this file
     <!-- test: append -->               the next block is added to cluster.toml, with YOUR_PUBLIC_KEY filled in

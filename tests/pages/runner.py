@@ -183,7 +183,7 @@ class PageRunner:
             self._assert_no_hidden_failure()
         host = self._get_host(command.node)
         line = self._printed.get(mask_values(command.line), command.line)  # copied off an earlier output
-        needs_terminal = line == "pvegen apply"
+        needs_terminal = line in ("pvegen apply", "pvegen apply --take-back")
         typed = f"TERM=xterm NO_COLOR= {line}" if needs_terminal else line
         script = _SHELL.format(state=shlex.quote(host.state), status=self._status.get(command.node, 0), command=typed)
         if needs_terminal:

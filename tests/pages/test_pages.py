@@ -10,9 +10,36 @@ from scripts.support import ROOT
 
 from .runner import Host, PageRunner, PageWorkstation, compare
 
-ON_THE_WORKSTATION = ("reference/targets", "workflow", "reference/commands", "install")
-ON_A_NODE = ("../README", "reference/node-script", "watch")
+ON_THE_WORKSTATION = ("../README", "pull-requests", "install", "reference/targets", "reference/commands")
+ON_A_NODE = ("workflow", "reference/node-script", "watch")
 ON_A_CLUSTER = ("air-gapped", "ru/README")
+
+_DESCRIPTION = """\
+<!-- test: file cluster.toml -->
+```toml
+format = 3
+cluster = { name = "office", target = "pve-9", domain = "example.org", commit_scripts = false }
+node = [NODES]
+```
+"""
+_COMMIT = """\
+```console
+$ pvegen build && git init -q -b main && git add cluster.toml dist && git commit -q -m 'Add the cluster'
+```
+"""
+
+
+def describe_nodes(count: int) -> str:
+    """Returns the part of a page that writes the description of a cluster with COUNT nodes."""
+    nodes = (f'{{ name = "pve{number}", address = "10.0.0.25{number}/24" }}' for number in range(1, count + 1))
+    return _DESCRIPTION.replace("NODES", ", ".join(nodes))
+
+
+# The steps that lead to the state in which a page begins.
+PREPARATIONS = {
+    "pull-requests": describe_nodes(3) + _COMMIT,
+    "workflow": describe_nodes(1) + _COMMIT + "<!-- test: ssh -->\n<!-- test: apply -->\n",
+}
 
 
 @pytest.mark.needs("ssh-keygen")
@@ -30,5 +57,6 @@ def test_commands_print_the_output_that_the_page_shows(
     path = ROOT / "docs" / f"{name}.md"
     page = path.read_text("utf-8")
     assert "\n```console\n" in page
-    now = PageRunner(page_workstation, nodes.__getitem__).page(page)
-    compare(path, now, renew, f"pytest tests/pages/test_pages.py -k {path.stem}")
+    runner = PageRunner(page_workstation, nodes.__getitem__)
+    runner.page(PREPARATIONS.get(name, ""))
+    compare(path, runner.page(page), renew, f"pytest tests/pages/test_pages.py -k {path.stem}")

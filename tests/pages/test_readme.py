@@ -1,4 +1,4 @@
-"""Checks the quick start and the diagram in README.md."""
+"""Checks the quick start in README.md, and the pictures."""
 
 from __future__ import annotations
 
@@ -19,12 +19,6 @@ def test_readme_starts_with_the_install_build_and_test_commands() -> None:
     assert build.endswith("/pvegen build examples/office.toml") and tests.endswith("/pytest")
 
 
-def test_readme_shows_output_that_the_tutorial_has_tested() -> None:
-    tutorial = (support.ROOT / "docs" / "tutorial.md").read_text("utf-8")
-    blocks = re.findall(r"^```text\n(\$ pvegen apply\n.*?)^```$", README, re.MULTILINE | re.DOTALL)
-    assert blocks and all(block in tutorial for block in blocks)
-
-
 def test_picture_of_apply_is_valid_and_shown() -> None:
     """The tutorial's test compares it with real output."""
     assert "](docs/apply.svg)" in README
@@ -33,7 +27,8 @@ def test_picture_of_apply_is_valid_and_shown() -> None:
 
 def test_diagram_is_self_contained_and_supports_dark_mode() -> None:
     text = DIAGRAM.read_text("utf-8")
-    assert "](docs/flow.svg)" in README and "prefers-color-scheme: dark" in text
+    assert "](flow.svg)" in DIAGRAM.with_name("how-it-works.md").read_text("utf-8")
+    assert "prefers-color-scheme: dark" in text
     tags = {element.tag.rpartition("}")[2] for element in ElementTree.fromstring(text).iter()}
     assert {"title", "desc"} <= tags and not tags & {"script", "image", "use", "foreignObject"}
     assert not re.search(r"@import|href|url\((?!#)", text)

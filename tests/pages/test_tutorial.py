@@ -6,7 +6,6 @@ pytest tests/pages/test_tutorial.py --renew     updates the output on the page, 
 from __future__ import annotations
 
 import shutil
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -18,27 +17,18 @@ from .runner import Host, PageRunner, PageWorkstation, compare
 
 PAGE = ROOT / "docs" / "tutorial.md"
 PICTURE = ROOT / "docs" / "apply.svg"
-URL = "https://git.example.org/pvegen"
-
-
-def create_repository(folder: Path) -> None:
-    """Creates a git repository with pvegen from this checkout, including uncommitted changes."""
-    folder.mkdir()
-    for name in ("pvegen", "snippets"):
-        shutil.copytree(ROOT / name, folder / name, ignore=shutil.ignore_patterns("__pycache__"))
-    for name in ("pyproject.toml", "README.md", "CHANGELOG.md"):
-        shutil.copy(ROOT / name, folder / name)
-    git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.org"]
-    for words in (["init", "-q", "-b", "main"], ["add", "."], ["commit", "-q", "-m", "pvegen"]):
-        subprocess.run([*git, *words], cwd=folder, check=True)
 
 
 @pytest.fixture
 def page_workstation(tmp_path: Path) -> PageWorkstation:
-    """Returns a workstation with an empty folder, on which pvegen's URL resolves to this checkout."""
-    create_repository(tmp_path / "pvegen")
-    here = {"GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": f"url.{tmp_path}/pvegen.insteadOf", "GIT_CONFIG_VALUE_0": URL}
-    return PageWorkstation(tmp_path, here)
+    """Returns a workstation with an empty folder, and with the sources of this checkout in ~/pvegen."""
+    made = PageWorkstation(tmp_path)
+    clone = made.home / "pvegen"
+    for name in ("pvegen", "snippets"):
+        shutil.copytree(ROOT / name, clone / name, ignore=shutil.ignore_patterns("__pycache__"))
+    for name in ("pyproject.toml", "README.md", "CHANGELOG.md"):
+        shutil.copy(ROOT / name, clone / name)
+    return made
 
 
 @pytest.mark.sandbox
