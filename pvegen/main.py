@@ -33,7 +33,7 @@ COMMANDS = {
     "answer": ("answer", "Write answer files for automated installation."),
     "bundle": ("bundle", "Pack a built folder into one file for air-gapped nodes."),
     "diff": ("diff", "Show the effects and risks of a description change."),
-    "explain": ("explain", "Explain an error code or a description key."),
+    "explain": ("explain", "Explain an error code, a description key or a term."),
     "import": ("import_", "Create the description of an existing cluster."),
     "medium": ("medium", "Download the packages that air-gapped nodes need."),
     "migrate": ("migrate", "Convert a description of format 1 or 2 to format 3."),
@@ -49,11 +49,20 @@ COMMANDS = {
 }
 """Command name -> (module in `pvegen.commands`, first line of its help)."""
 
-EVERYDAY_COMMANDS = (
-    *("init", "import", "check", "diff", "build", "plan", "apply", "verify"),
-    *("pull", "status", "log", "update", "stop", "start", "secret", "bundle", "medium", "explain"),
-)
-"""The commands that `pvegen --help` lists, in the order in which a new user meets them."""
+COMMANDS_BY_TASK = {
+    "Describe a cluster": ("init", "import", "check", "explain"),
+    "Build and review": ("build", "diff", "runtime"),
+    "Apply over SSH": ("plan", "apply", "verify", "secret"),
+    "Set up air-gapped nodes": ("bundle", "medium", "receipts"),
+    "Follow changes in the cluster": ("status", "pull", "log"),
+    "Install and maintain nodes": ("answer", "update", "stop", "start"),
+}
+"""The sections of `pvegen --help`, in the order in which a new user meets them."""
+
+EVERYDAY_COMMANDS = [*names for names in COMMANDS_BY_TASK.values()]
+"""The commands that `pvegen --help` lists."""
+
+_NAME_WIDTH = max(map(len, EVERYDAY_COMMANDS))
 
 COMPLETION_VARIABLE = "_PVEGEN_COMPLETE"
 """The environment variable through which a shell requests completion, such as bash_source or bash_complete."""
@@ -67,7 +76,12 @@ def load_command(name: str) -> click.Command:
 
 def _write_commands(formatter: click.HelpFormatter, heading: str, names: Iterable[str]) -> None:
     with formatter.section(heading):
-        formatter.write_dl([(name, COMMANDS[name][1]) for name in names])
+        formatter.write_dl([(name.ljust(_NAME_WIDTH), COMMANDS[name][1]) for name in names])
+
+
+def _write_everyday_commands(formatter: click.HelpFormatter) -> None:
+    for task, names in COMMANDS_BY_TASK.items():
+        _write_commands(formatter, task, names)
 
 
 def _print_full_help(context: click.Context, _: click.Parameter, is_given: bool) -> None:
@@ -75,7 +89,7 @@ def _print_full_help(context: click.Context, _: click.Parameter, is_given: bool)
     if not is_given or context.resilient_parsing:
         return
     formatter = context.make_formatter()
-    _write_commands(formatter, "Commands", EVERYDAY_COMMANDS)
+    _write_everyday_commands(formatter)
     _write_commands(formatter, "Other commands", sorted(COMMANDS.keys() - EVERYDAY_COMMANDS))
     hidden = {
         f"{option.opts[0]} {option.metavar or ''}".rstrip(): option.help or ""
@@ -96,7 +110,7 @@ class _LazyGroup(click.Group):
         return list(self.commands)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        _write_commands(formatter, "Commands", EVERYDAY_COMMANDS)
+        _write_everyday_commands(formatter)
 
     def resolve_command(
         self, ctx: click.Context, args: list[str]

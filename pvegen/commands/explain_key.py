@@ -86,11 +86,11 @@ def _collect_value_keys(kind: type[Table]) -> dict[str, Key]:
 
 def _format_toml_table_help(header: str, kind: type[Table], doc: str) -> list[str]:
     """Formats the documentation of a TOML table: its purpose, its subtables and all its keys."""
-    lines = [header, *_wrap_paragraph(doc), ""]
+    lines = [header, *wrap_paragraph(doc), ""]
     subtables = [name for name, key in kind.KEYS.items() if isinstance(key.kind, type)]
     if subtables:
         names = ", ".join(f"{header.strip('[]')}.{name}" for name in subtables)
-        lines += [*_wrap_paragraph(_format("tables_in_it", tables=names)), ""]
+        lines += [*wrap_paragraph(_format("tables_in_it", tables=names)), ""]
     for name, key in _collect_value_keys(kind).items():
         lines += _format_toml_key_help(name, header="", key=key)
     return lines[:-1]
@@ -99,15 +99,15 @@ def _format_toml_table_help(header: str, kind: type[Table], doc: str) -> list[st
 def _format_toml_key_help(name: str, header: str, key: Key) -> list[str]:
     """Formats the documentation of a TOML key: its meaning, type, default, example and effect."""
     assert not isinstance(key.kind, type)
-    lines = [_format("key_in", key=name, table=header) if header else name, *_wrap_paragraph(key.doc)]
+    lines = [_format("key_in", key=name, table=header) if header else name, *wrap_paragraph(key.doc)]
     for part, text in (("type", describe_type(key.kind)), ("default", describe_default(key))):
-        lines += _wrap_paragraph(f"{_format(part)}: {text}", further="      ")
+        lines += wrap_paragraph(f"{_format(part)}: {text}", further="      ")
     # The example is not wrapped, so that it can be copied.
     lines.append(f"  {_format('example')}: {name} = {key.example}")
-    return [*lines, *_wrap_paragraph(f"{_format('lands')}: {key.applied_to}", further="      "), ""]
+    return [*lines, *wrap_paragraph(f"{_format('lands')}: {key.applied_to}", further="      "), ""]
 
 
-def _wrap_paragraph(text: str, *, further: str = "  ") -> list[str]:
+def wrap_paragraph(text: str, *, further: str = "  ") -> list[str]:
     """Wraps and indents a paragraph for the terminal, and removes its Markdown backticks."""
     plain = text.replace("`", "")
     return textwrap.wrap(

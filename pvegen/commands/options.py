@@ -113,7 +113,12 @@ user = click.option(
 take_back = click.option(
     "--take-back", is_flag=True, help="Let the scripts revert newer ones, or give back removed access."
 )
-no_lint = click.option("--no-lint", is_flag=True, hidden=True, help="Do not run ShellCheck on the scripts.")
+no_lint = click.option(
+    "--no-lint",
+    is_flag=True,
+    hidden=True,
+    help="Do not run ShellCheck on each node's own code. A build never runs it on pvegen's shared code.",
+)
 target = click.option(
     "--target", type=TARGET, metavar="NAME", help="The nodes' operating system; `pvegen targets` lists the names."
 )

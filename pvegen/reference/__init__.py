@@ -121,11 +121,18 @@ def render_functions_page() -> str:
     return "\n".join(["| Function | What it does |", "|---|---|", *rows, ""])
 
 
+def render_terms(texts: Catalogue) -> str:
+    """Returns the generated part of docs/how-it-works.md: the table of terms."""
+    rows = [f"| {term} | {meaning} |" for term, meaning in texts.get_message_section("terms").items()]
+    return "\n".join(["| Term | Meaning |", "|---|---|", *rows, ""])
+
+
 def render_reference_pages(project: Path) -> dict[str, str]:
     """Returns {path in docs/reference/: generated text} for all reference pages."""
     return {
         **render_description_pages(project),
         "deleted-keys.md": render_deleted_keys_page(),
+        "../how-it-works.md": render_terms(catalogue.load_catalogue("en")),
         "errors.md": render_errors_page(catalogue.load_catalogue("en")),
         "messages.md": render_messages_page(),
         "words.md": render_functions_page(),

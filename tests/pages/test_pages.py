@@ -27,6 +27,12 @@ _COMMIT = """\
 $ pvegen build && git init -q -b main && git add cluster.toml dist && git commit -q -m 'Add the cluster'
 ```
 """
+_APPLY = """\
+<!-- test: ssh -->
+```console
+$ pvegen apply --yes
+```
+"""
 
 
 def describe_nodes(count: int) -> str:
@@ -38,7 +44,7 @@ def describe_nodes(count: int) -> str:
 # The steps that lead to the state in which a page begins.
 PREPARATIONS = {
     "pull-requests": describe_nodes(3) + _COMMIT,
-    "workflow": describe_nodes(1) + _COMMIT + "<!-- test: ssh -->\n<!-- test: apply -->\n",
+    "workflow": describe_nodes(1) + _COMMIT + _APPLY,
 }
 
 

@@ -99,7 +99,8 @@ def test_address_stays_on_the_nic_and_guests_are_masqueraded_or_routed(target: s
 
 @pytest.mark.weekly
 def test_the_description_in_the_guide_to_rented_servers_gives_guests_nat() -> None:
-    text = (support.ROOT / "docs" / "rented.md").read_text("utf-8").split("```toml\n")[1].partition("```")[0]
+    section = (support.ROOT / "docs" / "install.md").read_text("utf-8").partition("## Install on plain Debian")[2]
+    text = section.split("```toml\n")[1].partition("```")[0]
     gateway, files = "203.0.113.1", read_unpacked_programs("firewall")
     with Sandbox("pve-9", "pve1", {"eth0": ["203.0.113.5/24"]}, gateway=gateway, files=files) as box:
         box.put(support.PLACE, support.build(text)["pve1"])

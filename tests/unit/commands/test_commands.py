@@ -179,12 +179,19 @@ def read_help_section(text: str, heading: str) -> list[list[str]]:
     return [line.split(maxsplit=1) for line in lines]
 
 
-def test_help_lists_the_everyday_commands_and_how_to_see_the_rest(capsys: pytest.CaptureFixture[str]) -> None:
+def read_help_commands(text: str) -> list[list[str]]:
+    from pvegen.main import COMMANDS_BY_TASK
+
+    return [row for task in COMMANDS_BY_TASK for row in read_help_section(text, task)]
+
+
+def test_help_groups_the_commands_by_task_and_says_how_to_see_the_rest(capsys: pytest.CaptureFixture[str]) -> None:
     run(["--help"])
     text = capsys.readouterr().out
-    names = " ".join(name for name, _ in read_help_section(text, "Commands"))
-    assert names == (
-        "init import check diff build plan apply verify pull status log update stop start secret bundle medium explain"
+    assert [name for name, _ in read_help_section(text, "Set up air-gapped nodes")] == ["bundle", "medium", "receipts"]
+    assert " ".join(name for name, _ in read_help_commands(text)) == (
+        "init import check explain build diff runtime plan apply verify secret bundle medium receipts "
+        "status pull log answer update stop start"
     )
     assert "--help-all" in text
 
@@ -194,7 +201,7 @@ def test_help_all_lists_every_command_once_on_one_line(capsys: pytest.CaptureFix
 
     assert run(["--help-all"]) == 0
     text = capsys.readouterr().out
-    listed = read_help_section(text, "Commands") + read_help_section(text, "Other commands")
+    listed = read_help_commands(text) + read_help_section(text, "Other commands")
     assert sorted(listed) == sorted([name, summary] for name, (_, summary) in COMMANDS.items())
 
 
@@ -210,7 +217,9 @@ def test_developer_options_are_listed_only_by_help_all(option: str, capsys: pyte
     assert option in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("page", ["tutorial", "workflow", "update", "kernel", "users", "accounts", "mail"])
+@pytest.mark.parametrize(
+    "page", ["../README", "tutorial", "workflow", "air-gapped", "pull-requests", "update", "host", "users"]
+)
 def test_the_main_guides_need_only_everyday_commands(page: str) -> None:
     from pvegen.main import COMMANDS, EVERYDAY_COMMANDS
 
@@ -319,6 +328,34 @@ def test_explain_covers_every_table_and_key(capsys: pytest.CaptureFixture[str]) 
             if not isinstance(key.kind, type):
                 assert run_pvegen("explain", f"{table}.{name}" if table else name) == 0
                 assert f"\n  Example: {name.replace('-', '_')} = {key.example}\n" in capsys.readouterr().out
+
+
+def test_explain_knows_every_term_of_the_manual(capsys: pytest.CaptureFixture[str]) -> None:
+    table = (ROOT / "docs" / "how-it-works.md").read_text("utf-8").partition("| Term | Meaning |")[2]
+    rows = re.findall(r"(?m)^\| (.+?) \| (.+) \|$", table.partition("\n\n")[0])
+    assert {"receipt", "runbook", "first node"} <= {term for term, _ in rows}
+    for term, meaning in rows:
+        assert run_pvegen("explain", term) == 0
+        assert "".join(capsys.readouterr().out.split()).startswith(
+            "".join(f"{term} {meaning}".replace("`", "").split())
+        )
+
+
+@pytest.mark.parametrize(
+    ("name", "headings"),
+    [
+        ("Receipts", ["receipt"]),
+        ("first-node", ["first node"]),
+        ("bundle", ["bundle", "[bundle]"]),
+        ("target", ["target", "target, in [cluster]"]),
+        ("[bundle]", ["[bundle]"]),
+    ],
+)
+def test_explain_shows_a_term_before_a_key_of_the_same_name(
+    name: str, headings: list[str], capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert run_pvegen("explain", name) == 0
+    assert re.findall(r"(?m)^\S.*", capsys.readouterr().out)[: len(headings)] == headings
 
 
 def test_explain_suggests_a_similar_key_for_an_unknown_one(capsys: pytest.CaptureFixture[str]) -> None:

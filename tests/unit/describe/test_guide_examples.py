@@ -39,9 +39,9 @@ def assert_composes(example: dict[str, Any], target: str) -> None:
 
 
 @pytest.mark.parametrize("target", targets.list_builtin_target_names())
-@pytest.mark.parametrize("page", ["network.md", "rented.md"])
-def test_network_examples_compose_on_every_target(page: str, target: str) -> None:
-    for example in read_examples(page):
+@pytest.mark.parametrize(("page", "heading"), [("network.md", "# "), ("install.md", "## Install on plain Debian")])
+def test_network_examples_compose_on_every_target(page: str, heading: str, target: str) -> None:
+    for example in parse_examples((DOCS / page).read_text("utf-8").partition(heading)[2]):
         example.pop("packages", None)  # test_installation_key.py checks that example
         if not targets.load_builtin_target(target).network["vlan_aware"]:
             example.get("network", {}).pop("vlan_aware", None)

@@ -59,7 +59,8 @@ def test_the_key_is_that_of_a_mirror_or_of_proxmox(
 
 
 def test_the_examples_of_the_guide_form_a_description_that_allows_the_installation(tmp_path: Path) -> None:
-    examples = re.findall(r"(?ms)^```toml\n(.*?)^```$", (ROOT / "docs/rented.md").read_text("utf-8"))
+    section = (ROOT / "docs/install.md").read_text("utf-8").partition("## Install on plain Debian")[2]
+    examples = re.findall(r"(?ms)^```toml\n(.*?)^```$", section)
     (tmp_path / "proxmox-archive-keyring-trixie.gpg").write_bytes(BINARY)
     (tmp_path / "cluster.toml").write_text("".join(examples))
     view = load_description(str(tmp_path / "cluster.toml")).view
