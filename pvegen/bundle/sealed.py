@@ -1,7 +1,7 @@
 """Encrypts a cluster's secrets in memory, for the file CLUSTER.sealed that all_nodes.sh opens.
 
 The first line is an index of the names and versions, in clear. The rest has the construction of the copies of /etc/pve
-(docs/reference/copies.md), so the nodes open both with `decrypt_copy`.
+(docs/reference/formats.md), so the nodes open both with `decrypt_copy`.
 snippets/all_nodes/sealed.sh reads the text inside, and tests the key's check digit.
 """
 

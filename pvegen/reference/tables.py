@@ -30,7 +30,7 @@ def render_description_pages(project: Path) -> dict[str, str]:
         pages[page] = "\n".join([f"# `{header}`", "", doc, "", f"```toml\n{example}```", "", *body, footer])
     legend = (
         f"The default *unchanged* means that without the key, {UNMANAGED}. Some keys are "
-        "[unset once](deleted-keys.md) when you delete them. `pvegen explain TABLE.KEY` also shows an "
+        "[unset once](removal.md#keys-that-are-unset) when you delete them. `pvegen explain TABLE.KEY` also shows an "
         "example, and the file or command on the node that gets the value."
     )
     index += ["", legend, "", "## Top-level keys", "", *_render_key_rows(Description)]
@@ -38,7 +38,7 @@ def render_description_pages(project: Path) -> dict[str, str]:
 
 
 def render_deleted_keys_page() -> str:
-    """Returns the generated part of deleted-keys.md: the keys that are unset or reset when they are deleted."""
+    """Returns the generated part of removal.md: the keys that are unset or reset when they are deleted."""
     headers_by_keys: dict[tuple[str, str], list[str]] = {}
     for header, table, _ in list_tables():
         name = header.strip("[]")

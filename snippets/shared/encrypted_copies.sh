@@ -1,4 +1,4 @@
-# The encrypted copies of /etc/pve that [copies] writes. docs/reference/copies.md specifies their format.
+# The encrypted copies of /etc/pve that [copies] writes. docs/reference/formats.md specifies their format.
 
 # encrypt_copy FILE <SECRET: prints FILE as an encrypted copy.
 encrypt_copy() {

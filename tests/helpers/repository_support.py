@@ -10,7 +10,7 @@ from pathlib import Path
 from helpers import workstation
 
 EXAMPLE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
-REVIEW_PAGE = workstation.ROOT / "docs" / "reference" / "build.md"
+REVIEW_PAGE = workstation.ROOT / "docs" / "reference" / "formats.md"
 
 
 class Repository:
@@ -52,7 +52,7 @@ class Repository:
 
 
 def read_documented_command(containing: str) -> str:
-    """Returns the only `sh` block of docs/reference/build.md that contains this text."""
+    """Returns the only `sh` block of docs/reference/formats.md that contains this text."""
     blocks = [part.partition("```")[0] for part in REVIEW_PAGE.read_text("utf-8").split("```sh\n")[1:]]
     [block] = [block for block in blocks if containing in block]
     return block

@@ -15,7 +15,7 @@ def declare_unset(example: str, file: str = "") -> Any:
     """Declare the key `unset` with one key as its example. `file` is needed if the table has no `FILE`."""
     return declare_optional_key(
         ListOf(_KEY_NAME),
-        "The keys whose options [must not be set](../deleted-keys.md#unsetting-an-option).",
+        "The keys whose options [must not be set](../removal.md#unsetting-an-option).",
         example=f'["{spell_key(example)}"]',
         applied_to=f"{file}deletes these options",
         default=(),

@@ -1,4 +1,4 @@
-"""Parses a plan file (docs/reference/plans.md), which `print_plan` in the node script writes.
+"""Parses a plan file (docs/reference/formats.md), which `print_plan` in the node script writes.
 
 pvegen-plan 1
 KEY VALUE                    the header; some keys are repeated

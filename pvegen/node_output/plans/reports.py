@@ -160,7 +160,7 @@ def _format_markdown_line(line: Line) -> str:
 
 
 def format_plans_as_json(summary: PlanSummary) -> str:
-    """Return the summary as one JSON object, which docs/reference/plans.md describes."""
+    """Return the summary as one JSON object, which docs/reference/formats.md describes."""
     plans = [
         {
             "node": plan.node,

@@ -1,6 +1,6 @@
 """Parses a receipt. The input is untrusted: it may be truncated, modified, or not a receipt at all.
 
-A receipt is the result file of one run of a node script, with lines "KEY VALUE" (docs/reference/receipts.md):
+A receipt is the result file of one run of a node script, with lines "KEY VALUE" (docs/reference/formats.md):
 
     id MESSAGE_ID                       belongs to the next line
     point not ok - TEXT [# TODO TASK]   one check, as in TAP; or "point ok - TEXT"

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.changelog import list_announced_codes
 from helpers.formats import set_format
 from history import RELEASES, REPOSITORY, export_release, find_newest_format, get_release_sources
 
@@ -22,7 +23,7 @@ pytestmark = pytest.mark.not_quick
 @pytest.mark.ci
 @pytest.mark.parametrize("commit", RELEASES)
 def test_the_examples_of_a_release_migrate_and_build_or_get_an_announced_error(commit: str, tmp_path: Path) -> None:
-    announced = set(re.findall(r"PVE\d+", (REPOSITORY / "CHANGELOG.md").read_text("utf-8")))
+    announced = list_announced_codes((REPOSITORY / "CHANGELOG.md").read_text("utf-8"))
     examples = export_release(commit, tmp_path, "examples") / "examples"
     paths = [path for path in sorted(examples.rglob("*.toml")) if re.search(r"(?m)^format = ", path.read_text("utf-8"))]
     assert paths

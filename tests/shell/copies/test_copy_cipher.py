@@ -111,7 +111,7 @@ def test_no_command_line_or_environment_has_the_secret_or_a_key(
 
 
 def test_the_commands_of_the_reference_open_only_an_intact_copy(tmp_path: Path) -> None:
-    page = (Path(__file__).parents[3] / "docs/reference/copies.md").read_text()
+    page = (Path(__file__).parents[3] / "docs/reference/formats.md").read_text().partition("### Open a copy")[2]
     (commands,) = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)
     (tmp_path / "secret.txt").write_text(f"{SECRET}\n")
     (tmp_path / "origin").write_text("mypve pve1\n")

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from helpers import workstation
+from helpers.changelog import list_announced_codes
 
 from pvegen.comparison.changelog import parse_changelog
 from pvegen.describe.load import LoadResult, load_description_text
@@ -102,4 +101,4 @@ def test_one_check_names_every_faulty_line_of_a_cron_table(code: str) -> None:
 def test_the_changelog_has_a_required_action_for_every_new_error() -> None:
     releases = parse_changelog((workstation.ROOT / "CHANGELOG.md").read_text("utf-8"))
     actions = "\n".join(line for release in releases for line in release.lines)
-    assert NEW_CODES - set(re.findall(r"PVE\d+", actions)) == set()
+    assert NEW_CODES - list_announced_codes(actions) == set()

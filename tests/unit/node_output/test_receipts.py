@@ -197,7 +197,7 @@ def test_latest_receipt_of_a_node_is_used() -> None:
 
 # Examples in the docs -------------------------------------------------------------------------------------------
 
-PAGE = (ROOT / "docs" / "reference" / "receipts.md").read_text("utf-8")
+PAGE = (ROOT / "docs" / "reference" / "formats.md").read_text("utf-8")
 BLOCKS = re.findall(r"^```[a-z]*\n(.*?)^```$", PAGE, re.M | re.S)
 
 
