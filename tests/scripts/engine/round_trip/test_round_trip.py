@@ -49,6 +49,6 @@ def test_the_entries_of_ci_exist() -> None:
 
 def test_the_manual_gives_a_reason_for_everything_that_stays() -> None:
     page = (ROOT / "docs/reference/removal.md").read_text("utf-8")
-    table = page.partition("\n## What stays\n")[2].partition("\n#")[0]
-    reasons = dict(re.findall(r"(?m)^\| (.*?) \| .*? \| (.*) \|$", table))
+    table = page.partition("\n## What happens to each kind of line\n")[2].partition("\n#")[0]
+    reasons = dict(re.findall(r"(?m)^\| (.*?) \| .*? \| (.+) \|$", table))
     assert [rule["row"] for rule in STAYS if not reasons.get(rule["row"])] == []
