@@ -191,7 +191,7 @@ class Backup(Table):
     guests: tuple[int, ...] = declare_optional_key(
         ListOf(kinds.make_integer_value_type(100, 999999999)),
         "The IDs of the guests to back up. Widening an existing job to all guests counts as a "
-        "[removal](../deleted-keys.md#backup-jobs).",
+        "[removal](../removal.md#how-objects-are-removed).",
         example="[100, 101]",
         applied_to="`vmid`",
         default=(),
