@@ -131,7 +131,7 @@ def render_reference_pages(project: Path) -> dict[str, str]:
     """Returns {path in docs/reference/: generated text} for all reference pages."""
     return {
         **render_description_pages(project),
-        "deleted-keys.md": render_deleted_keys_page(),
+        "removal.md": render_deleted_keys_page(),
         "../how-it-works.md": render_terms(catalogue.load_catalogue("en")),
         "errors.md": render_errors_page(catalogue.load_catalogue("en")),
         "messages.md": render_messages_page(),

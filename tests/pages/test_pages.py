@@ -11,7 +11,7 @@ from scripts.support import ROOT
 from .runner import Host, PageRunner, PageWorkstation, compare
 
 ON_THE_WORKSTATION = ("../README", "pull-requests", "install", "reference/targets", "reference/commands")
-ON_A_NODE = ("workflow", "reference/node-script", "watch")
+ON_A_NODE = ("workflow", "reference/formats", "watch")
 ON_A_CLUSTER = ("air-gapped", "ru/README")
 
 _DESCRIPTION = """\
