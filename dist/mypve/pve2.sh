@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4da20faf7e489eddd82ca3f412390624870aa6e21d96e51a8738daa758a5dbd7'
+digest='7cc30195db5a094ca1f3034796250965c968b423b9dd142e813d8c4a86a091ff'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6590,7 +6590,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet ebc1db0dea602cbd242a54bf5a7369b35106d7aa67e8b8bc00b144afdfca7f12
+# RUNTIME 0.17.0 etcnet 32d35a9be4be60f872ba3159193c8efd91303def8eb7be7402a3ab17554a71aa
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11052,7 +11052,7 @@ report_undescribed_object() {
 awk_plan_marks='
 # --- engine/plans/marks.awk
 # Decides what each change of a plan means, and appends that to it as lines "mark NAME [SUBJECT]". Every reader of a
-# plan relies on these marks; docs/reference/plans.md lists them. HostSteps names the steps of the host tables.
+# plan relies on these marks; docs/reference/formats.md lists them. HostSteps names the steps of the host tables.
 
 /^change / { finish_change(); begin_change() }
 # The plan'\''s heading has the effects of removals.
@@ -13984,7 +13984,7 @@ print_rollback_items() {
 # shellcheck disable=SC2016 # awk text
 awk_console_plans='
 # --- console/plans.awk
-# Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
+# Formats plan files (docs/reference/formats.md) for the console. A change or remark that reads the same on several nodes
 # is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
 # The environment has the texts, as text_NAME, and as automated_command the command of a manual task that the caller
 # will do itself. Only the marks of a change decide its section.

@@ -4,7 +4,7 @@
 awk_plan_marks='
 # --- engine/plans/marks.awk
 # Decides what each change of a plan means, and appends that to it as lines "mark NAME [SUBJECT]". Every reader of a
-# plan relies on these marks; docs/reference/plans.md lists them. HostSteps names the steps of the host tables.
+# plan relies on these marks; docs/reference/formats.md lists them. HostSteps names the steps of the host tables.
 
 /^change / { finish_change(); begin_change() }
 # The plan'\''s heading has the effects of removals.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4da20faf7e489eddd82ca3f412390624870aa6e21d96e51a8738daa758a5dbd7'
+digest='7cc30195db5a094ca1f3034796250965c968b423b9dd142e813d8c4a86a091ff'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
