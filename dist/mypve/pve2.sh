@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7cc30195db5a094ca1f3034796250965c968b423b9dd142e813d8c4a86a091ff'
+digest='ce5aaca32dd4f11bef1a59bc9ff804c410bd5ca40066ce6604b509cb597e9840'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6590,7 +6590,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 32d35a9be4be60f872ba3159193c8efd91303def8eb7be7402a3ab17554a71aa
+# RUNTIME 0.17.0 etcnet 0aa352019c542b7741b80ae4e16de544d7a6a19040d3d4940bf05d14c67bdd23
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11008,6 +11008,11 @@ request_consent() {
     return 1
 }
 
+# request_consent_unless_checking ...: like request_consent, but check lists the removal as a pending change.
+request_consent_unless_checking() {
+    is_checking || request_consent "$@"
+}
+
 # has_consent NAME: returns whether this run only plans the removal, or follows a plan that has it.
 has_consent() {
     is_making_plan || is_planned_removal "$1"
@@ -12534,8 +12539,8 @@ undo_entries() {
 
 # request_undo NAME TASK --fault ID TEXT: returns whether this run may make or list an undo that needs consent.
 request_undo() {
-    if is_checking || [ "$call" = rollback ]; then return 0; fi
-    request_consent "$@" help "Confirm it with: sh $again apply --ask. To dismiss it, add \"$1\" to except in [exclusive]."
+    if [ "$call" = rollback ]; then return 0; fi
+    request_consent_unless_checking "$@" help "Confirm it with: sh $again apply --ask. To dismiss it, add \"$1\" to except in [exclusive]."
 }
 
 # is_undo_declined NAME: returns whether the description keeps what this removal would undo.
@@ -15374,7 +15379,8 @@ is_value_of_other_step() {
 
 # request_value_removal NAME: returns whether this run may make or list the removal.
 request_value_removal() {
-    is_checking || request_consent "value/$1" 'remove: no longer described' --fault "files.value_left|name=value/$1" "value/$1 is no longer used by a described file, but is still on the node" \
+    request_consent_unless_checking "value/$1" 'remove: no longer described' \
+        --fault "files.value_left|name=value/$1" "value/$1 is no longer used by a described file, but is still on the node" \
         help "Confirm its removal with: sh $again apply --ask"
 }
 

@@ -8,10 +8,11 @@ from pvegen.bundle.contents import Bundle, read_manifest
 from pvegen.bundle.iso import is_iso_image
 from pvegen.bundle.page import get_page_path, list_files_for_stick
 from pvegen.bundle.start import list_packages_in_manifest
-from pvegen.compose.update import UPDATE
+from pvegen.comparison.built_folder import load_recorded_description
 from pvegen.output.manifest import Manifest
 from pvegen.runbook.bundle_commands import format_all_nodes_command
 from pvegen.runbook.change import MARKDOWN as CHANGE_RUNBOOK
+from pvegen.runbook.content import can_use_medium
 from pvegen.targets import get_builtin_targets
 
 
@@ -47,7 +48,6 @@ def _format_package_advice(manifest: Manifest) -> list[str]:
 
 
 def _can_use_medium(manifest: Manifest) -> bool:
-    targets, name = get_builtin_targets(), (manifest.stated or {}).get("cluster", {}).get("target")
-    if UPDATE not in manifest.runbook or name not in targets.list_names():
-        return False
-    return bool(targets.load(name).release["package_manager"] == "dpkg")
+    targets = get_builtin_targets()
+    view = load_recorded_description(manifest, targets)
+    return view is not None and can_use_medium(view, targets.load(view.description.cluster.target))

@@ -18,7 +18,7 @@ from pvegen.bundle.sealed import get_sealed_name
 from pvegen.bundle.signers import create_signature_files, list_signers
 from pvegen.commands import options
 from pvegen.commands.sealing import print_keys, seal_bundles
-from pvegen.commands.sign import write_signature
+from pvegen.commands.sign import get_signature_path, write_signature
 from pvegen.comparison.stale_build import (
     require_current_build,
     require_supported_build,
@@ -137,8 +137,18 @@ def _write_page_and_signature(output: _BundleFile) -> None:
     print(format_bundle_message("made", path=path, count=len(bundle.files), digest=digest))
     if signature:
         write_signature(bundle, path, data, signature)
-    elif not list_signers(bundle):  # otherwise the nodes need the signature, and `sign` prints these steps
+        return
+    _delete_stale_signature(path, digest)
+    if not list_signers(bundle):  # otherwise the nodes need the signature, and `sign` prints these steps
         print(format_next_steps(bundle, path, data))
+
+
+def _delete_stale_signature(path: Path, digest: str) -> None:
+    """Deletes the signature beside a bundle file, unless its signed date names the file's checksum."""
+    signature_path = get_signature_path(path)
+    if signature_path.is_file() and digest.encode() not in signature_path.read_bytes():
+        signature_path.unlink()
+        print(format_bundle_message("stale_signature", path=signature_path))
 
 
 def _lacks_time_servers(manifest: Manifest) -> bool:

@@ -13,7 +13,7 @@ from pvegen.node_output.receipts import fleet_report
 from pvegen.node_output.receipts.fleet_report import ClusterRow
 from pvegen.node_output.receipts.remaining_access import find_remaining_access
 from pvegen.node_output.receipts.summary import Build, Remark, Summary
-from pvegen.node_output.receipts.text_report import format_report_message
+from pvegen.node_output.receipts.text_report import format_remarks, format_report_message
 from pvegen.output.manifest import MANIFEST
 from pvegen.support.git import read_git_output
 
@@ -41,8 +41,8 @@ def show_fleet(
         try:
             rows.append(_make_row(cluster, own_inputs, folder))
         except UserError as error:
-            rows.append(ClusterRow(cluster, "unusable"))
             complaints.append(Remark("unusable", {"why": str(error)}))
+            rows.append(ClusterRow(cluster, "unusable"))
 
     problems = [format_report_message(complaint) for complaint in complaints]
     format_fleet = fleet_report.format_fleet_json if form == "json" else fleet_report.format_fleet_text
@@ -58,7 +58,7 @@ def _make_row(cluster: str, inputs: Sequence[Input], folder: Path) -> ClusterRow
         return ClusterRow(cluster, "no_report")
     receipts = [receipt for given in inputs for receipt in given.receipts if receipt.cluster == cluster]
     loaded = builds.load_build(folder) if (folder / MANIFEST).is_file() else None
-    summary, build = summarize_cluster(receipts, loaded, folder)
+    summary, build = summarize_cluster(receipts, inputs, loaded, folder)
     summary = add_outdated_receipts(summary, inputs, build, folder)
 
     latest = summary.latest.values()
@@ -70,6 +70,7 @@ def _make_row(cluster: str, inputs: Sequence[Input], folder: Path) -> ClusterRow
         versions=sorted({receipt.pve for receipt in latest if receipt.pve}),
         access=find_remaining_access(summary, build, folder),
         files=[str(given.path) for given in inputs],
+        reasons=[*format_remarks(summary.inconsistencies, summary), *format_remarks(summary.next_actions, summary)],
     )
 
 

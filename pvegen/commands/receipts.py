@@ -24,7 +24,6 @@ from pvegen.node_output.receipts import json_report, text_report
 from pvegen.node_output.receipts.html_report import format_summary_html
 from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.receipts.summary import Build, Remark
-from pvegen.runbook.bundle_commands import format_all_nodes_command
 
 
 @click.command("receipts")
@@ -101,15 +100,9 @@ def show_receipts(
 
     cluster = receipts[0].cluster
     folder = built or builds.get_build_folder(cluster)
-    summary, build = summarize_cluster(receipts, build or builds.find_build(cluster), folder, complaints)
+    summary, build = summarize_cluster(receipts, inputs, build or builds.find_build(cluster), folder, complaints)
     if run is None:  # otherwise the nodes have just been asked
         summary = add_outdated_receipts(summary, inputs, build, folder)
-    latest = summary.latest.values()
-    reports = [given.report for given in inputs if given.report and any(one in latest for one in given.receipts)]
-    if reports and build:
-        latest_report = max(reports, key=lambda report: report.ended)
-        has_launcher = build.has_signers and not latest_report.lacks_launcher
-        summary = summary._replace(bundle_command=format_all_nodes_command(cluster, has_launcher=has_launcher))
 
     if form == "json":
         print(json_report.format_summary_json(summary, build))

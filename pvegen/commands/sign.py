@@ -41,9 +41,14 @@ def sign_bundles(files: Sequence[Path], key: Path) -> int:
     return 0
 
 
+def get_signature_path(path: Path) -> Path:
+    """Returns the signature file of a bundle file."""
+    return path.with_name(f"{path.name}.sig")
+
+
 def write_signature(bundle: Bundle, path: Path, data: bytes, signed: bytes) -> None:
     """Writes the signature of the bundle file `path`, whose content is `data`, and prints how to verify it."""
-    target = path.with_name(f"{path.name}.sig")
+    target = get_signature_path(path)
     file.write_atomically(target, signed)
     archive_signature, _ = signature.split_signature_file(signed)
     signer = signature.extract_signer_key(str(target), archive_signature)

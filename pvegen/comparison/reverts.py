@@ -6,17 +6,25 @@ refuses to run it without `--take-back` (see the shell function `need_newest`).
 
 import contextlib
 import subprocess
-from collections.abc import Collection
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import pairwise
 from pathlib import Path
-from typing import NamedTuple
 
 from pvegen.comparison.committed_folder import CommittedFolder
 from pvegen.comparison.compare import compare_clusters
 from pvegen.comparison.variants import list_leaf_keys
 from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View
-from pvegen.describe.load import list_included_files, load_description_text, load_unchecked_description
+from pvegen.describe.load import (
+    list_included_files,
+    load_description_text,
+    load_unchecked_description,
+    load_unchecked_description_text,
+)
 from pvegen.describe.model.source_file import SourceFile
+from pvegen.describe.parsing.converter import SourceReader
 from pvegen.output.manifest import hash_description
 from pvegen.support.git import read_git_output, run_git
 from pvegen.targets import Targets, get_builtin_targets
@@ -27,9 +35,25 @@ MAX_COMMITS = 20
 _VERSIONS_IN_A_REVERT = 2
 
 
-class _Version(NamedTuple):
+@dataclass
+class _Version:
+    """A committed version of a description. It is checked, and its scripts are planned, only when they are needed."""
+
+    path: Path
     commit: str
-    view: View
+    settings: set[object]
+    targets: Targets
+
+    @cached_property
+    def view(self) -> View | None:
+        """The description, or None if it is invalid."""
+        with contextlib.suppress(OSError, subprocess.TimeoutExpired):
+            return load_committed_description(self.path, self.commit, self.targets)
+        return None
+
+    @cached_property
+    def scripts(self) -> dict[str, Script]:
+        return _plan_scripts_by_node(self.view, self.targets) if self.view else {}
 
 
 def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, targets: Targets) -> dict[str, str]:
@@ -40,26 +64,49 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
     """
     if nodes is not None and not nodes:
         return {}
-    target = targets.load(now.description.cluster.target)
     history = _load_earlier_versions(Path(path), now, targets)
     if len(history) < _VERSIONS_IN_A_REVERT:
         return {}
     if nodes is None:
-        previous = history[0].view
-        nodes = compare_clusters(previous, targets.load(previous.description.cluster.target), now, target).run
+        previous = next((version.view for version in history if version.view), None)
+        nodes = _list_changed_nodes(previous, now, targets) if previous else ()
 
     current = _plan_scripts_by_node(now, targets)
-    differed: set[str] = set()
     reverted: dict[str, str] = {}
-    for commit, view in history:
-        earlier = _plan_scripts_by_node(view, targets)
+    for earlier, later in _list_returns(history, now):
         # A node that was not described in between has left the cluster, and returns as a new installation.
-        for node in earlier.keys() & nodes:
-            if earlier[node] != current[node]:
-                differed.add(node)
-            elif node in differed:
-                reverted.setdefault(node, commit)
+        for node in earlier.scripts.keys() & later.scripts.keys() & set(nodes):
+            if earlier.scripts[node] == current[node] != later.scripts[node]:
+                reverted.setdefault(node, earlier.commit)
     return {node: reverted[node] for node in nodes if node in reverted}
+
+
+def _list_changed_nodes(old: View, new: View, targets: Targets) -> Collection[str]:
+    old_target, new_target = (targets.load(view.description.cluster.target) for view in (old, new))
+    return compare_clusters(old, old_target, new, new_target).run
+
+
+def _list_returns(history: Sequence[_Version], now: View) -> Iterator[tuple[_Version, _Version]]:
+    """Yields each valid version with its valid successor, if the change between them has been undone in some part.
+
+    Only then can a script have returned. This spares the checks and the scripts of most versions.
+    """
+    present = _list_settings(now)
+    has_returned = False
+    for number, (later, earlier) in enumerate(pairwise(history)):
+        has_returned = has_returned or bool((earlier.settings ^ later.settings) - (earlier.settings ^ present))
+        if has_returned and earlier.view:
+            has_returned = False
+            if successor := next((version for version in history[number::-1] if version.view), None):
+                yield earlier, successor
+
+
+def _list_settings(view: View) -> set[object]:
+    """Returns each value with its key, both with and without the positions of its entries, which may have moved."""
+    settings: set[object] = set()
+    for path, _, value in list_leaf_keys(view.description):
+        settings |= {(path, value), (tuple(part for part in path if isinstance(part, str)), value)}
+    return settings
 
 
 def find_later_change(path: Path, commit: str) -> str:
@@ -129,11 +176,16 @@ def list_submodules(path: Path, view: View) -> list[str]:
 
 def load_committed_description(path: Path, commit: str, targets: Targets) -> View | None:
     """Returns a description at a commit, or None if it is missing or invalid. Raises the errors of `run_git`."""
+    return _load_at_commit(
+        path, commit, lambda name, data, read: load_description_text(name, data, targets, read, as_baseline=True).view
+    )
+
+
+def _load_at_commit(path: Path, commit: str, load: Callable[[str, bytes, SourceReader], View | None]) -> View | None:
     shown = run_git(path.parent, "show", f"{commit}:./{path.name}")
     if shown.returncode:
         return None
-    read_source = CommittedFolder(path.parent, commit).read_file
-    return load_description_text(f"{commit}:{path}", shown.stdout, targets, read_source, as_baseline=True).view
+    return load(f"{commit}:{path}", shown.stdout, CommittedFolder(path.parent, commit).read_file)
 
 
 def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
@@ -141,7 +193,7 @@ def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
 
 
 def _load_earlier_versions(path: Path, now: View, targets: Targets) -> list[_Version]:
-    """Returns the valid committed versions before `now`, newest first. It stops if too few are left for a revert.
+    """Returns the readable committed versions before `now`, newest first. It stops if too few are left for a revert.
 
     A commit also counts if it changes only an included file or a source file of the current description.
     """
@@ -152,7 +204,7 @@ def _load_earlier_versions(path: Path, now: View, targets: Targets) -> list[_Ver
         commits = log.stdout.decode().split()
         while commits and len(versions) + len(commits) >= _VERSIONS_IN_A_REVERT:
             commit = commits.pop(0)
-            view = load_committed_description(path, commit, targets)
+            view = _load_at_commit(path, commit, load_unchecked_description_text)
             if view and (versions or hash_description(view) != hash_description(now)):
-                versions.append(_Version(commit, view))
+                versions.append(_Version(path, commit, _list_settings(view), targets))
     return versions

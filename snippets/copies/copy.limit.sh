@@ -51,7 +51,7 @@ want_copy_limit() {
 # request_copy_removal NAME COUNT: handles the copies beyond the described number. Only a plan removes them.
 request_copy_removal() {
     copy_removal={{ m("copy.remove", count=v("$2"), keep=v("$copy_keep")) }}
-    if is_checking || request_consent "$1" "$copy_removal" \
+    if request_consent_unless_checking "$1" "$copy_removal" \
         {{ fault("copy.surplus", keep=v("$copy_keep"), count=v("$2"), not_in_id="count") }} \
         help {{ m("copy.remove_do", limit=v("$earlier_limit"), again=v("$again")) }}; then
         irreversible differs "$1" "$copy_removal" '' lower_copy_limit "$1"

@@ -103,8 +103,8 @@ undo_entries() {
 
 # request_undo NAME TASK --fault ID TEXT: returns whether this run may make or list an undo that needs consent.
 request_undo() {
-    if is_checking || [ "$call" = rollback ]; then return 0; fi
-    request_consent "$@" help {{ m("undo.consent_do", name=v("$1"), again=v("$again")) }}
+    if [ "$call" = rollback ]; then return 0; fi
+    request_consent_unless_checking "$@" help {{ m("undo.consent_do", name=v("$1"), again=v("$again")) }}
 }
 
 # is_undo_declined NAME: returns whether the description keeps what this removal would undo.

@@ -47,7 +47,8 @@ is_value_of_other_step() {
 
 # request_value_removal NAME: returns whether this run may make or list the removal.
 request_value_removal() {
-    is_checking || request_consent "value/$1" {{ m("undo.remove") }} {{ fault("files.value_left", name=v("value/$1")) }} \
+    request_consent_unless_checking "value/$1" {{ m("undo.remove") }} \
+        {{ fault("files.value_left", name=v("value/$1")) }} \
         help {{ m("files.value_left_do", again=v("$again")) }}
 }
 

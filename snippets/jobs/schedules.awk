@@ -31,7 +31,7 @@ function choose(unit, field, first, size,    items, i, parts, bounds, last, valu
 
 # Sets IsChosen for "[WEEKDAYS] [[YEARS-]MONTHS-DAYS] [[HOURS:]MINUTES] [UTC]". Returns the runs on such a day.
 function parse_event(event,    words, i, weekdays, date, time, fields) {
-    sub(/ *UTC$/, "", event)
+    sub(/ *(UTC)?$/, "", event)
     if (event in Keywords) event = Keywords[event]
     weekdays = "*"
     date = "*-*"

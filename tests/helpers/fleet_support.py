@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from helpers.receipt_support import append_digest, format_members
-from pvegen import __version__
 from pvegen.node_output.built import load_build
+from pvegen.support.git import read_git_output
 
 EXAMPLE = Path(__file__).parents[2] / "examples" / "fleet"
 _SITE = """\
@@ -23,15 +23,19 @@ name = "{name}"
 target = "pve-9"
 commit_scripts = false
 """
-_NODE = '[[node]]\nname = "{name}-{index}"\naddress = "10.{number}.0.{index}/24"\n'
+_NODE = '[[node]]\nname = "{prefix}{index}"\naddress = "10.{number}.0.{index}/24"\n'
 
 
-def write_fleet(folder: Path, count: int, nodes: int) -> list[str]:
-    """Writes the descriptions site1.toml and so on, and returns the names of their clusters."""
+def write_fleet(folder: Path, count: int, nodes: int, node_prefix: str = "") -> list[str]:
+    """Writes the descriptions site1.toml and so on, and returns the names of their clusters.
+
+    With `node_prefix`, all sites have the same node names.
+    """
     shutil.copytree(EXAMPLE / "common", folder / "common")
     names = [f"site{number}" for number in range(1, count + 1)]
     for number, name in enumerate(names, 1):
-        tables = [_NODE.format(name=name, number=number, index=index) for index in range(1, nodes + 1)]
+        prefix = node_prefix or f"{name}-"
+        tables = [_NODE.format(prefix=prefix, number=number, index=index) for index in range(1, nodes + 1)]
         (folder / f"{name}.toml").write_text(_SITE.format(name=name) + "".join(tables))
     return names
 
@@ -45,16 +49,29 @@ def commit_all(folder: Path) -> str:
 
 
 def write_report(
-    folder: Path, cluster: str, *, call: str = "verify", status: int = 0, more: Sequence[str] = ()
+    folder: Path,
+    cluster: str,
+    *,
+    call: str = "verify",
+    status: int = 0,
+    more: Sequence[str] = (),
+    is_signed: bool = False,
 ) -> Path:
-    """Writes CLUSTER.report, as if all nodes had just run the scripts that are built now."""
-    digests, now = load_build(folder / "dist" / cluster).digests, int(time.time())
-    files = {"report": f"pvegen-report 1\ncluster {cluster}\ncall {call}\nnode {cluster}-1\nended {now}\n".encode()}
+    """Writes CLUSTER.report, as if all nodes had just run the scripts that are built now.
+
+    The report of a signed bundle names the commit HEAD.
+    """
+    build, now = load_build(folder / "dist" / cluster), int(time.time())
+    digests = build.digests
+    header = f"pvegen-report 1\ncluster {cluster}\ncall {call}\nnode {build.order[0]}\nended {now}\n"
+    if is_signed:
+        header += f"commit {read_git_output(folder, 'rev-parse', 'HEAD')}"
+    files = {"report": header.encode()}
     for node, script in digests.items():
         lines = [
             "pvegen-receipt 1", f"cluster {cluster}", f"node {node}", f"call {call}", f"status {status}",
             f"script {script}",
-            f"pvegen {__version__}", "pve 9.2.11", "steps all", f"began {now} x", f"ended {now} x",
+            f"pvegen {build.version}", "pve 9.2.11", "steps all", f"began {now} x", f"ended {now} x",
             "step requirements ok", "step all ok", f"members {format_members(*digests, cluster=cluster)}", *more,
         ]  # fmt: skip
         files[f"{node}.receipt"] = append_digest(lines)

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7cc30195db5a094ca1f3034796250965c968b423b9dd142e813d8c4a86a091ff'
+digest='ce5aaca32dd4f11bef1a59bc9ff804c410bd5ca40066ce6604b509cb597e9840'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -11,6 +11,11 @@ request_consent() {
     return 1
 }
 
+# request_consent_unless_checking ...: like request_consent, but check lists the removal as a pending change.
+request_consent_unless_checking() {
+    is_checking || request_consent "$@"
+}
+
 # has_consent NAME: returns whether this run only plans the removal, or follows a plan that has it.
 has_consent() {
     is_making_plan || is_planned_removal "$1"

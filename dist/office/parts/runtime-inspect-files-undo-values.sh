@@ -47,7 +47,8 @@ is_value_of_other_step() {
 
 # request_value_removal NAME: returns whether this run may make or list the removal.
 request_value_removal() {
-    is_checking || request_consent "value/$1" 'remove: no longer described' --fault "files.value_left|name=value/$1" "value/$1 is no longer used by a described file, but is still on the node" \
+    request_consent_unless_checking "value/$1" 'remove: no longer described' \
+        --fault "files.value_left|name=value/$1" "value/$1 is no longer used by a described file, but is still on the node" \
         help "Confirm its removal with: sh $again apply --ask"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e2661eb9b12c4bcc2bf986d70444c36e0211f51d76814fe5bc34954bb31ff339'
+digest='a2881e8ad3e1b13c2e1fd8d0defcde8af1d86272fda08c3c71e0d9cb996bee29'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -9,7 +9,7 @@ from pvegen.messages.catalogue import escape_unprintable
 from pvegen.node_output.receipts.html_report import format_page
 from pvegen.node_output.receipts.remaining_access import RemainingAccess
 from pvegen.node_output.receipts.summary import format_age
-from pvegen.node_output.receipts.text_report import format_text_table, load_receipt_messages
+from pvegen.node_output.receipts.text_report import format_list_item, format_text_table, load_receipt_messages
 from pvegen.support.wrapping import wrap_for_terminal
 
 Verdict = Literal["complete", "incomplete", "no_report", "unusable"]
@@ -25,6 +25,7 @@ class ClusterRow(NamedTuple):
       "branch" or "another".
     - `age`: the seconds since the oldest of the nodes' latest receipts.
     - `files`: its reports and receipts.
+    - `reasons`: why its verdict is "incomplete".
     """
 
     cluster: str
@@ -34,6 +35,7 @@ class ClusterRow(NamedTuple):
     versions: Sequence[str] = ()
     access: RemainingAccess = RemainingAccess([], is_complete=False)
     files: Sequence[str] = ()
+    reasons: Sequence[str] = ()
 
     @property
     def has_failed(self) -> bool:
@@ -44,8 +46,8 @@ class ClusterRow(NamedTuple):
 def format_fleet_text(rows: Sequence[ClusterRow], problems: Sequence[str]) -> str:
     """Returns the table, the inputs that could not be used, and the overall result."""
     lines = [*format_text_table(iter([_list_headings(), *map(_list_cells, rows)])), ""]
-    if problems:
-        lines += [load_receipt_messages()["left_out"], *(f"  - {problem}" for problem in problems), ""]
+    for title, items in _list_remarks(rows, problems):
+        lines += [title, *(line for item in items for line in format_list_item(item)), ""]
     if any(row.verdict == "incomplete" for row in rows):
         lines.append(load_receipt_messages()["fleet_details"])
     return "\n".join([*lines, wrap_for_terminal(_format_result(rows, problems))])
@@ -56,13 +58,12 @@ def format_fleet_html(rows: Sequence[ClusterRow], problems: Sequence[str]) -> st
     messages = load_receipt_messages()
     headings = "".join(f'<th scope="col">{html.escape(heading)}</th>' for heading in _list_headings())
     table = "\n".join([f"<thead><tr>{headings}</tr></thead>", "<tbody>", *map(_format_html_row, rows), "</tbody>"])
-    items = "".join(f"<li>{html.escape(problem)}</li>" for problem in problems)
     return format_page(
         title=messages["fleet_title"],
         is_ok=_is_complete(rows, problems),
         verdict=_format_result(rows, problems),
         tables=f'<div class="wide" tabindex="0"><table>\n{table}\n</table></div>',
-        lists=f"<h2>{html.escape(messages['left_out'])}</h2>\n<ul>{items}</ul>" if problems else "",
+        lists=_list_remarks(rows, problems),
     )
 
 
@@ -70,6 +71,13 @@ def format_fleet_json(rows: Sequence[ClusterRow], problems: Sequence[str]) -> st
     """Returns the same as one JSON object."""
     document = {"complete": _is_complete(rows, problems), "clusters": [*map(_serialize, rows)], "left_out": problems}
     return json.dumps(document, indent=2)
+
+
+def _list_remarks(rows: Sequence[ClusterRow], problems: Sequence[str]) -> list[tuple[str, Sequence[str]]]:
+    """Returns the title and the items of each list below the table. A cluster gets only its first reason."""
+    messages = load_receipt_messages()
+    reasons = [f"{escape_unprintable(row.cluster)}: {row.reasons[0]}" for row in rows if row.reasons]
+    return [(messages[key], items) for key, items in (("fleet_reasons", reasons), ("left_out", problems)) if items]
 
 
 def _is_complete(rows: Sequence[ClusterRow], problems: Sequence[str]) -> bool:
@@ -80,6 +88,7 @@ def _serialize(row: ClusterRow) -> dict[str, Any]:
     return {
         "cluster": row.cluster,
         "verdict": row.verdict,
+        "reasons": list(row.reasons),
         "builds": [{"commit": commit or None, "age": age} for commit, age in row.builds],
         "age": None if row.age is None else round(row.age),
         "pve": list(row.versions),

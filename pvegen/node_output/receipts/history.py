@@ -9,9 +9,10 @@ from pvegen.support.git import run_git
 
 _DIGEST = re.compile(r"[0-9a-f]{64}")
 # These options override the repository's configuration, so that Git runs no helpers and prints nothing extra.
+_FORMAT = ("--no-show-signature", "--no-follow", "--no-color", "-s", "--date=short", "--format=%H %h %cd")
 _LOG = (
-    "-c", "log.showRoot=true", "log", "--exclude=refs/stash", "--all", "--full-history", "--topo-order", "-m", "-s",
-    "--no-show-signature", "--no-textconv", "--no-ext-diff", "--no-color", "--date=short", "--format=%H %h %cd",
+    "-c", "log.showRoot=true", "log", "--exclude=refs/stash", "--all", "--full-history", "--topo-order", "-m",
+    "--no-textconv", "--no-ext-diff", *_FORMAT,
 )  # fmt: skip
 
 
@@ -47,7 +48,24 @@ def find_build_in_history(folder: Path, node: str, digest: str, built: str) -> P
         return None
 
     commits = _list_commits_adding_build(folder, node, digest)
-    local_commit = _find_current_build_commit(folder, node, built)
+    return _select_build(folder, commits, _find_current_build_commit(folder, node, built)) if commits else None
+
+
+def find_build_of_commit(folder: Path, commit: str, node: str, built: str) -> PastBuild | None:
+    """Return the build that a folder has at a commit, or None if the clone is shallow and cannot tell its age.
+
+    `built` is the checksum of the local script of `node`, or "" if Git does not get the scripts.
+    """
+    if _read_git_output(folder, "rev-parse", "--is-shallow-repository") != "false\n":
+        return None
+    line = _read_git_output(folder, "log", "-1", *_FORMAT, commit, "--", ".")
+    local_commit = _find_current_build_commit(folder, node, built) if built else "HEAD"
+    return _select_build(folder, [_Commit(*line.split())], local_commit) if line else None
+
+
+def _select_build(folder: Path, commits: list[_Commit], local_commit: str) -> PastBuild:
+    """Return the commit that is nearest to that of the local build, with its age. `commits` has the newest first."""
+    local_commit = (_read_git_output(folder, "rev-parse", local_commit) or "").strip()
     after = [
         commit
         for commit in commits
@@ -58,7 +76,7 @@ def find_build_in_history(folder: Path, node: str, digest: str, built: str) -> P
     before = [commit for commit in commits if _is_ancestor_commit(folder, commit.full_hash, local_commit)]
     if before:
         return _make_build_record_from_commit("older", before[0])
-    return _make_build_record_from_commit("branch", commits[0]) if commits else None
+    return _make_build_record_from_commit("branch", commits[0])
 
 
 def _make_build_record_from_commit(age: str, commit: _Commit) -> PastBuild:
@@ -74,8 +92,7 @@ def _find_current_build_commit(folder: Path, node: str, built: str) -> str:
         commits = _list_commits_adding_build(folder, node, built)
         if commits:
             return commits[0].full_hash
-    head = _read_git_output(folder, "rev-parse", "HEAD") or ""
-    return head.strip()
+    return "HEAD"
 
 
 def _list_commits_adding_build(folder: Path, node: str, digest: str) -> list[_Commit]:
@@ -83,24 +100,26 @@ def _list_commits_adding_build(folder: Path, node: str, digest: str) -> list[_Co
 
     Merges and moved build folders are included.
     """
-    lines = (_read_git_output(folder, *_LOG, f"-S{digest}", "--", *_build_script_pathspecs(node)) or "").splitlines()
+    pathspecs = _build_script_pathspecs(folder, node)
+    lines = (_read_git_output(folder, *_LOG, f"-S{digest}", "--", *pathspecs) or "").splitlines()
     commits = [_Commit(*line.split()) for line in dict.fromkeys(lines)]
     # `git log -S` also finds the commits that removed the digest.
     return [commit for commit in commits if _commit_has_build(folder, node, digest, commit.full_hash)]
 
 
-def _build_script_pathspecs(node: str) -> list[str]:
+def _build_script_pathspecs(folder: Path, node: str) -> list[str]:
     """Return the Git pathspecs of the files that can contain the checksum of a node's script.
 
     These are the script itself and, for repositories that commit scripts in split form, its title. Up to
-    pvegen 0.6.0, the title was in the node's own part.
+    pvegen 0.6.0, the title was in the node's own part. The folder may have moved, but it keeps its cluster's name.
     """
-    return [f":(top,glob)**/{node}.sh", *(f":(top,glob)**/parts/{part}-{node}.sh" for part in ("title", "node"))]
+    names = (f"{node}.sh", f"parts/title-{node}.sh", f"parts/node-{node}.sh")
+    return [f":(top,glob)**/{folder.resolve().name}/{name}" for name in names]
 
 
 def _commit_has_build(folder: Path, node: str, digest: str, commit: str) -> bool:
     return (
-        _read_git_output(folder, "grep", "-q", "-F", "-e", digest, commit, "--", *_build_script_pathspecs(node))
+        _read_git_output(folder, "grep", "-q", "-F", "-e", digest, commit, "--", *_build_script_pathspecs(folder, node))
         is not None
     )
 

@@ -1,6 +1,8 @@
 """Formats the summary of receipts as a self-contained HTML page. All text from nodes is escaped."""
 
 import html
+import time
+from collections.abc import Iterable, Sequence
 
 from pvegen.node_output.receipts.summary import Build, Summary
 from pvegen.node_output.receipts.text_report import (
@@ -38,6 +40,7 @@ tr, li {{ break-inside: avoid }}
 }}
 </style></head><body><main>
 <h1>{title}</h1>
+<p>{date}</p>
 <p class="verdict {state}">{verdict}</p>
 {tables}
 {lists}
@@ -49,11 +52,7 @@ def format_summary_html(summary: Summary, built: Build | None) -> str:
     """Return the cluster's status as an HTML page: the overall result, the tables of nodes, and the remarks."""
     messages = load_receipt_messages()
     starts = range(0, len(summary.nodes), NODES_PER_TABLE)
-    lists = ""
-    for title, name in LISTS:
-        if remarks := format_remarks(getattr(summary, name), summary):
-            items = "".join(f"<li>{html.escape(remark)}</li>" for remark in remarks)
-            lists += f"<h2>{html.escape(messages[title])}</h2>\n<ul>{items}</ul>\n"
+    lists = [(messages[title], format_remarks(getattr(summary, name), summary)) for title, name in LISTS]
     return format_page(
         title=messages["title"].format(cluster=summary.cluster),
         is_ok=summary.complete,
@@ -65,10 +64,23 @@ def format_summary_html(summary: Summary, built: Build | None) -> str:
     )
 
 
-def format_page(*, title: str, is_ok: bool, verdict: str, tables: str, lists: str) -> str:
-    """Return a complete page. `title` and `verdict` are text, and `tables` and `lists` are HTML."""
-    state = "ok" if is_ok else "failed"
-    return _PAGE.format(title=html.escape(title), state=state, verdict=html.escape(verdict), tables=tables, lists=lists)
+def format_page(
+    *, title: str, is_ok: bool, verdict: str, tables: str, lists: Iterable[tuple[str, Sequence[str]]]
+) -> str:
+    """Return a complete page, with the present date. `lists` are titles with their items. Only `tables` is HTML."""
+    date = load_receipt_messages()["page_date"].format(time=time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime()))
+    return _PAGE.format(
+        title=html.escape(title),
+        date=html.escape(date),
+        state="ok" if is_ok else "failed",
+        verdict=html.escape(verdict),
+        tables=tables,
+        lists="".join(_format_html_list(title, items) for title, items in lists if items),
+    )
+
+
+def _format_html_list(title: str, items: Sequence[str]) -> str:
+    return f"<h2>{html.escape(title)}</h2>\n<ul>{''.join(f'<li>{html.escape(item)}</li>' for item in items)}</ul>\n"
 
 
 def _format_html_table(summary: Summary, built: Build | None, nodes: list[str]) -> str:

@@ -90,7 +90,7 @@ def format_summary_text(summary: Summary, built: Build | None, run: RemoteRun | 
         if remarks := format_remarks(getattr(summary, name), summary, run):
             lines.append(messages[title])
             for remark in remarks:
-                lines += _format_list_item(remark)
+                lines += format_list_item(remark)
             lines.append("")
     if summary.complete or run is None or run.call in ("verify", "status"):
         lines.append(wrap_for_terminal(format_verdict(summary)))
@@ -111,7 +111,8 @@ def format_verdict(summary: Summary) -> str:
     return load_receipt_messages()["complete" if summary.complete else "not_complete"].format(cluster=summary.cluster)
 
 
-def _format_list_item(line: str) -> list[str]:
+def format_list_item(line: str) -> list[str]:
+    """Return the lines of one item of a list below a table."""
     return wrap_line(line, get_terminal_width() or _PIPE_WIDTH, first="  - ", rest="    ")
 
 

@@ -69,3 +69,12 @@ def test_an_earlier_revert_is_not_announced_with_the_next_change(repository: Pat
         commit(repository, description)
     (repository / "cluster.toml").write_text(ORIGINAL + 'nic = "eth2"\n', "utf-8")
     assert "--take-back" not in diff(repository)
+
+
+def test_a_revert_is_announced_across_an_invalid_version(repository: Path) -> None:
+    first = commit(repository, ORIGINAL)
+    (repository / "cluster.toml").write_text(CHANGED.replace("10.0.0.3/", "10.0.0.1/"), "utf-8")
+    git(repository, "commit", "-q", "-a", "-m", "Use an address twice")
+    commit(repository, CHANGED)
+    (repository / "cluster.toml").write_text(ORIGINAL, "utf-8")
+    assert json.loads(diff(repository, "--format", "json"))["reverted"] == {"pve2": first}

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import html
 import json
 import shutil
 import subprocess
+import time
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -94,6 +96,18 @@ def test_diff_names_unchanged_and_new_clusters(copy: Fleet) -> None:
     assert [(one["cluster"], one["added"]) for one in clusters] == [("site1", []), ("site2", ["site2-1", "site2-2"])]
 
 
+def test_a_site_that_has_only_a_new_warning_is_in_the_review(tmp_path: Path) -> None:
+    accepting = 'accepted_warnings = ["PVE903"]\n'
+    for name in ("north", "south"):
+        text = workstation.describe_small_cluster(name, nodes=("pve1", "pve2"))
+        (tmp_path / f"{name}.toml").write_text(text.replace("[network]", f"{accepting}[network]"))
+    commit_all(tmp_path)
+    (tmp_path / "south.toml").write_text(text)
+
+    review = workstation.run_pvegen("diff", "--since", "HEAD", "north.toml", "south.toml", cwd=tmp_path).stdout
+    assert "PVE903" in review and format_message("review", "fleet_unchanged", clusters="north") + "\n" in review
+
+
 def test_one_command_makes_all_bundles(copy: Fleet) -> None:
     assert copy.run("bundle", *(f"dist/{name}" for name in copy.names)).returncode == 0
     assert len(list(copy.folder.glob("site*.tar"))) == 12
@@ -116,6 +130,59 @@ def test_receipts_names_the_sites_that_still_admit_the_person(fleet: Fleet, tmp_
         assert (row["verdict"], row["access"]) == (
             ("incomplete", ["account/boris", "user/boris@pve"]) if is_old else ("complete", [])
         )
+
+
+def test_each_incomplete_row_has_its_reason_and_the_page_its_date(copy: Fleet) -> None:
+    write_report(copy.folder, "site1", call="check", status=0)
+    reports = ("site1.report", "site2.report", "site3.report")
+    before = time.strftime("%Y-%m-%d", time.gmtime())
+    text = copy.run("receipts", "--html", "page.html", *reports).stdout
+    page = (copy.folder / "page.html").read_text()
+    assert any(f"Written on {day}" in page for day in (before, time.strftime("%Y-%m-%d", time.gmtime())))
+
+    reasons = {name: row["reasons"] for name, row in copy.read_rows(*reports).items()}
+    assert (
+        "all_nodes.sh apply" in reasons["site1"][0] and not reasons["site2"] and copy.old_commit in reasons["site3"][0]
+    )
+    for name in ("site1", "site3"):
+        item = f"{name}: {reasons[name][0]}"
+        assert item in " ".join(text.split()) and f"<li>{html.escape(item)}</li>" in page
+
+
+@pytest.mark.parametrize("is_signed", [True, False], ids=["signed", "unsigned"])
+def test_a_signed_commit_identifies_a_build_that_cannot_be_repeated(copy: Fleet, is_signed: bool) -> None:
+    git = ["git", "-C", str(copy.folder), "-c", "advice.detachedHead=false"]
+    subprocess.run([*git, "checkout", "-q", copy.old_commit], check=True)
+    report = write_report(copy.folder, "site7", is_signed=is_signed)
+    subprocess.run([*git, "checkout", "-q", "-"], check=True)
+    # The search builds only the last ten commits again.
+    manifest = copy.folder / "dist/site7/manifest.toml"
+    original = manifest.read_text()
+    for number in range(10):
+        manifest.write_text(f"{original}# {number}\n")
+        commit_all(copy.folder)
+    manifest.write_text(original)
+
+    row = copy.read_rows(report.name, "site1.report")["site7"]
+    build = {"commit": copy.old_commit, "age": "older"} if is_signed else {"commit": None, "age": "another"}
+    assert (row["builds"], row["is_access_known"]) == ([build], is_signed)
+    assert row["access"] == (["account/boris", "user/boris@pve"] if is_signed else [])
+
+
+def test_a_signed_commit_that_the_clone_has_not_merged_is_newer(copy: Fleet) -> None:
+    write_report(copy.folder, "site1", is_signed=True)
+    subprocess.run(["git", "-C", str(copy.folder), "checkout", "-q", copy.old_commit], check=True)
+    assert copy.run("build", "--no-lint", "site1.toml", "site7.toml").returncode == 0
+    row = copy.read_rows("site1.report", "site7.report")["site1"]
+    assert (row["builds"], row["access"]) == ([{"commit": copy.new_commit, "age": "newer"}], [])
+
+
+def test_a_revoked_key_remains_at_a_site_that_nobody_has_visited(copy: Fleet) -> None:
+    write_report(copy.folder, SPECIAL, is_signed=True)
+    description = copy.folder / f"{SPECIAL}.toml"
+    description.write_text(description.read_text().partition("[ssh]")[0])
+    assert copy.run("build", "--no-lint", description.name).returncode == 0
+    assert copy.read_rows(f"{SPECIAL}.report", "site1.report")[SPECIAL]["access"] == ["root-key/boris@laptop"]
 
 
 def test_complete_clusters_succeed_unless_a_built_one_has_no_report(fleet: Fleet) -> None:

@@ -19,7 +19,7 @@ from helpers import workstation
 from helpers.setup_page import list_page_commands
 
 from pvegen import build
-from pvegen.bundle import archive, signature
+from pvegen.bundle import archive, format_bundle_message, signature
 from pvegen.bundle.contents import create_bundle_from_folder
 from pvegen.bundle.page import render_page
 from pvegen.main import run
@@ -83,6 +83,19 @@ def test_a_signed_bundle_verifies_with_pvegen_and_with_the_printed_commands(
     for line in lines:
         assert subprocess.run(["sh", "-c", line], cwd=tmp_path, capture_output=True, check=False).returncode != 0
     assert not (tmp_path / "small").exists()
+
+
+def test_bundle_keeps_a_signature_only_if_it_still_matches(tmp_path: Path) -> None:
+    key, signed = _create_key(tmp_path / "k"), tmp_path / "small.tar.sig"
+    description = workstation.describe_small_cluster()
+    workstation.write_build(description, tmp_path)
+    assert workstation.run_pvegen("bundle", "--key", key, cwd=tmp_path).returncode == 0
+    assert workstation.run_pvegen("bundle", cwd=tmp_path).returncode == 0
+    assert run(["verify-bundle", str(tmp_path / "small.tar"), "--key", f"{key}.pub"]) == 0
+
+    workstation.write_build(description.replace("10.0.0.254", "10.0.0.253"), tmp_path)
+    done = workstation.run_pvegen("bundle", cwd=tmp_path)
+    assert format_bundle_message("stale_signature", path=signed.name) in done.stdout and not signed.exists()
 
 
 def test_the_printed_command_for_a_cd_drive_detects_a_changed_image(signed_folder: Path, tmp_path: Path) -> None:

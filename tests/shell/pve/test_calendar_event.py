@@ -1,4 +1,4 @@
-"""The calendar event validator, on examples and on seeded random events.
+"""The validator of calendar events and the two counters of their runs, on examples and on seeded random events.
 
 With PVEGEN_CALENDAR_PARSER=PROGRAM, the random events are also compared with Proxmox's parser. PROGRAM reads one event
 per line, and prints 1 or 0 for each: whether it parses as proxmox_time::CalendarEvent.
@@ -11,8 +11,9 @@ import random
 import subprocess
 
 import pytest
+from helpers.awk_support import run_awk
 
-from pvegen.pve.calendar_event import find_invalid_part
+from pvegen.pve.calendar_event import count_periods, find_invalid_part
 
 # The presets of the web interface (PVE.form.CalendarEvent), and examples from the manual.
 VALID = [
@@ -75,3 +76,35 @@ def test_generated_events_are_accepted_and_errors_quote_the_input() -> None:
     if program := os.environ.get("PVEGEN_CALENDAR_PARSER"):
         verdicts = subprocess.check_output([program], input="\n".join(accepted), text=True).split()
         assert [event for event, verdict in zip(accepted, verdicts, strict=True) if verdict != "1"] == []
+
+
+def count_periods_on_node(lists: list[list[str]]) -> list[tuple[int, ...]]:
+    """Returns the result of the node scripts' counter for each list of events."""
+    keys = ("last", "hourly", "daily", "weekly", "monthly", "yearly")
+    counts = ", ".join(f'count_periods($0, "keep-{key}") + 0' for key in keys)
+    text = "".join("".join(f"{event};" for event in events) + "\n" for events in lists)
+    lines = run_awk(["jobs/schedules"], f"{{ print {counts} }}", text).splitlines()
+    return [tuple(map(int, line.split())) for line in lines]
+
+
+@pytest.mark.parametrize(
+    ("event", "periods"),
+    [
+        ("daily", (336, 336, 336, 48, 12, 1)),
+        ("mon..fri 2,22:30", (480, 480, 240, 48, 12, 1)),
+        ("*-1", (12, 12, 12, 12, 12, 1)),
+        ("1/6-1,2 3:0/30", (8, 4, 4, 2, 2, 1)),
+        ("sat *-1..7 15:00", (12, 12, 12, 12, 12, 1)),
+        ("weekly  ", (48, 48, 48, 48, 12, 1)),
+    ],
+)
+def test_both_counters_give_the_runs_and_periods_of_a_year(event: str, periods: tuple[int, ...]) -> None:
+    assert [count_periods([event])] == count_periods_on_node([[event]]) == [periods]
+
+
+@pytest.mark.not_quick
+def test_the_workstation_and_the_nodes_count_random_events_alike() -> None:
+    chance = random.Random("periods")
+    lists = [[event] for event in VALID]
+    lists += [[generate_event(chance) for _ in range(chance.randint(1, 3))] for _ in range(300)]
+    assert count_periods_on_node(lists) == list(map(count_periods, lists))
