@@ -174,7 +174,7 @@ def _render_clusters(
         digests = _compute_checksums(files)
         runbook = [name for name in files if name not in {f"{node.name}.sh" for node in view.nodes}]
         render_manifest = partial(manifest.render_manifest, view, runbook=runbook, snippets=_list_custom_snippets(site))
-        files |= part_files | {SUMS: manifest.format_sha256sums(digests)}
+        files |= part_files | {SUMS: manifest.format_sha256sums(digests), parts.SHELLCHECKRC: parts.SHELLCHECK_SETTINGS}
         if view.description.cluster.commit_scripts is False and not parts_only:
             render_manifest = partial(render_manifest, customized=customized, targets=targets.hash_site_files())
             folders.append(_commit_reviewed_files(view, files, customized, digests, render_manifest))

@@ -11,7 +11,7 @@ from pvegen.bundle.start import render_start_here
 from pvegen.output import collapsed, lock, uncommitted
 from pvegen.output.folder import find_manifest, read_built_file
 from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_folder_manifest
-from pvegen.output.parts import REVIEW_NAMES
+from pvegen.output.parts import REVIEW_NAMES, SHELLCHECK_SETTINGS, SHELLCHECKRC
 from pvegen.probe.script import build_probe_script
 from pvegen.support import textfile
 from pvegen.support.file_managers import is_file_manager_file
@@ -42,6 +42,8 @@ def create_bundle_from_folder(folder: Path, runbook: Path | None = None) -> Bund
         raise make_bundle_error("not_as_built", path=where, file=SUMS)
 
     files = {name: files[name] for name in (MANIFEST, *manifest.digests)}
+    if SHELLCHECKRC in names:
+        files[SHELLCHECKRC] = SHELLCHECK_SETTINGS
     # The script of a node that is named "probe" takes precedence.
     files.setdefault(PROBE, build_probe_script().encode())
     if runbook:
@@ -72,12 +74,16 @@ def verify_bundle_contents(where: str, bundle: Bundle) -> None:
     """Raises UserError if a bundle has a missing, extra or modified file. `where` names the bundle in messages."""
     files = bundle.files
     for name in files:
-        if not NAME.fullmatch(name):
+        if name != SHELLCHECKRC and not NAME.fullmatch(name):
             raise make_bundle_error("name", path=where, file=name)
     manifest = read_manifest(where, files)
     if manifest.cluster != bundle.cluster:
         raise make_bundle_error("other_cluster", path=where, folder=bundle.cluster, cluster=manifest.cluster)
-    _reject_unlisted_files(where, set(files), {MANIFEST, SUMS, START, PROBE, COMMIT, *RUNBOOK_FILES, *manifest.digests})
+    expected = {MANIFEST, SUMS, START, PROBE, COMMIT, SHELLCHECKRC, *RUNBOOK_FILES, *manifest.digests}
+    _reject_unlisted_files(where, set(files), expected)
+    # Other settings could hide findings from a reviewer.
+    if files.get(SHELLCHECKRC, SHELLCHECK_SETTINGS) != SHELLCHECK_SETTINGS:
+        raise make_bundle_error("not_as_built", path=where, file=SHELLCHECKRC)
     rest = {name: content for name, content in files.items() if name != SUMS}
     if START not in rest or files.get(SUMS) != compute_sha256sums(rest):
         raise make_bundle_error("not_as_built", path=where, file=SUMS)

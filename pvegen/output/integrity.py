@@ -42,6 +42,8 @@ def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
 
         if name == collapsed.VERSION:
             return content == collapsed.render_version_file(manifest.version, files)
+        if name == parts.SHELLCHECKRC:
+            return content == parts.SHELLCHECK_SETTINGS
         if name == parts.GITATTRIBUTES:
             return collapsed.is_built_gitattributes(content, nodes.values())
         return name in (MANIFEST, COMPLETE_MANIFEST, SUMS, parts.GITIGNORE) or parts.is_script_part_file(name)

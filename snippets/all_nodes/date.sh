@@ -65,7 +65,8 @@ find_signed_archive() {
 # print_archive_in FOLDER: prints the path of its signed archive. Fails unless that has these scripts.
 print_archive_in() {
     [ -f "$1/$cluster.tar.sig" ] && is_safe_for_report "$1" || return 1
-    tar -x -O -f "$1/$cluster.tar" "$cluster/SHA256SUMS" 2>/dev/null |
+    # A copy made with "cp *" lacks the settings for ShellCheck.
+    tar -x -O -f "$1/$cluster.tar" "$cluster/SHA256SUMS" 2>/dev/null | grep -v -e ' [.]shellcheckrc$' |
         (cd "$folder" && sha256sum -c --status 2>/dev/null) || return 1
     printf '%s\n' "$1/$cluster.tar"
 }

@@ -77,7 +77,7 @@ install_script() {
     update_script=''
     if is_bundled update.sh; then update_script=update.sh; fi
     # shellcheck disable=SC2016
-    tar -c -h -f - -C "$folder" "$1.sh" $update_script | on_node "$1" sh -c '
+    tar -c -h -f - -C "$folder" "$1.sh" ${update_script:+"$update_script"} | on_node "$1" sh -c '
         unpacked=$(mktemp -d /run/pvegen-scripts.XXXXXX) || exit 1
         trap "rm -rf $unpacked" EXIT
         tar -x -m -o -f - -C "$unpacked" && sh "$unpacked/$1.sh" "$2"

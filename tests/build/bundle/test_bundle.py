@@ -61,6 +61,7 @@ def test_a_bundle_contains_the_built_files_with_the_start_page_first(build_folde
         f"small/{name}"
         for name in (
             START,
+            ".shellcheckrc",
             "RUNBOOK.md",
             "SHA256SUMS",
             "all_nodes.sh",
@@ -288,6 +289,19 @@ def test_a_modified_script_with_an_updated_checksum_is_refused(tar: bytes) -> No
     files["pve1.sh"] += b"# more\n"
     wrong = Bundle(bundle.cluster, archive.sort_bundle_files({**files, "SHA256SUMS": compute_sha256sums(files)}))
     assert "pve1.sh was changed after it was built" in _expect_user_error(lambda: _unpack(archive.pack_tar(wrong)))
+
+
+@pytest.mark.not_quick
+def test_a_bundle_may_lack_the_settings_for_shellcheck_but_not_change_them(tar: bytes) -> None:
+    def repack(settings: dict[str, bytes]) -> bytes:
+        files = {name: data for name, data in _unpack(tar).files.items() if name not in ("SHA256SUMS", ".shellcheckrc")}
+        files |= settings
+        files["SHA256SUMS"] = compute_sha256sums(files)
+        return archive.pack_tar(Bundle("small", archive.sort_bundle_files(files)))
+
+    assert ".shellcheckrc" not in _unpack(repack({})).files
+    edited = repack({".shellcheckrc": b"disable=all\n"})
+    assert ".shellcheckrc was changed" in _expect_user_error(lambda: _unpack(edited))
 
 
 @pytest.mark.not_quick

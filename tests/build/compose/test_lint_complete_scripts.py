@@ -97,3 +97,14 @@ def test_scripts_of_every_role_pass_shellcheck(roles: str, tmp_path: Path) -> No
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_scripts_of_the_examples_pass_shellcheck(path: Path) -> None:
     assert check_scripts(workstation.render_scripts(workstation.load_view(path))) == []
+
+
+@pytest.mark.slow
+def test_shellcheck_passes_without_options_in_a_built_folder(tmp_path: Path) -> None:
+    description = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+    workstation.write_build(description.replace("[cluster]\n", "[cluster]\ncommit_scripts = false\n"), tmp_path)
+    command = [lint.build_shellcheck_command()[0], "pve1.sh", "all_nodes.sh"]
+    folder = tmp_path / "dist" / "small"
+    assert {".shellcheckrc", ".gitignore"} <= {path.name for path in folder.iterdir()}
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False, timeout=lint.LIMIT)
+    assert (done.returncode, done.stdout) == (0, "")

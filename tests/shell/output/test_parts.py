@@ -79,7 +79,7 @@ def list_visible_files(repository: Repository, attribute: str = "linguist-genera
     return {name.removeprefix("dist/small/") for name in listed.split()}
 
 
-VISIBLE = {".gitattributes", "RUNBOOK.md", "SHA256SUMS", "manifest.toml", "parts/VERSION"} | {
+VISIBLE = {".gitattributes", ".shellcheckrc", "RUNBOOK.md", "SHA256SUMS", "manifest.toml", "parts/VERSION"} | {
     f"parts/{name}.sh" for n in (1, 2, 3) for name in (f"title-pve{n}", f"title-pve{n}.summary", f"node-pve{n}")
 }
 
