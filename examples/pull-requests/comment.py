@@ -95,8 +95,8 @@ def remove_values(review: str) -> str:
     for line in review.split("\n"):
         start = re.match(r" *- (`+)(?!`).*?(?<!`)\1(?!`)[^`]*", line)
         if start and start.end() < len(line) and (len(line) > 500 or start[0].endswith(", with ")):
-            # The added items of a list follow its removed ones.
-            line = f"{start[0]}...{'; now with ...' if '; now with `' in line else ''}"
+            # The deleted items of a list follow its added ones.
+            line = f"{start[0]}...{'; deleted ...' if '; deleted `' in line else ''}"
         lines.append(line)
     return "\n".join(lines)
 

@@ -3,7 +3,7 @@
 In Markdown, free text from the description is always inline code or a code block. `quote` formats such a text.
 """
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -11,7 +11,13 @@ from pvegen.comparison.changelog import ReleaseActions
 from pvegen.comparison.code_report import format_code_changes, list_upgrade_actions
 from pvegen.comparison.compare import Change, Effect
 from pvegen.comparison.dropped_report import format_dropped_objects_as_markdown, format_dropped_objects_as_text
-from pvegen.comparison.list_changes import ListChange, abbreviate_items, find_list_change
+from pvegen.comparison.list_changes import (
+    ListChange,
+    abbreviate_items,
+    find_list_change,
+    is_reordered_map,
+    list_changed_entries,
+)
 from pvegen.comparison.new_nodes import NewNode
 from pvegen.comparison.report import DiffReport
 from pvegen.comparison.surviving_keys import SurvivingKey
@@ -149,14 +155,14 @@ def _format_warnings_as_markdown(warnings: Sequence[Finding]) -> str:
 
 
 def _list_text_changes(changes: Sequence[Change], quote: _Quote) -> list[tuple[str, list[str]]]:
-    """Returns a heading and the printable diff of each changed text."""
+    """Returns a heading and the printable diff of each changed text. The titles show the entries of a map."""
     return [
         (
             _format("text_of", key=quote(change.name or change.key)),
             [catalogue.escape_unprintable(line[0] + line[1:].expandtabs(4)) for line in change.lines],
         )
         for change in changes
-        if change.lines
+        if change.lines and not isinstance(change.old or change.new, Mapping)
     ]
 
 
@@ -196,10 +202,9 @@ def _format_footer(report: DiffReport) -> list[str]:
     code = report.before.code
     if code is None and report.before.kind == "revision" and not report.new:
         lines.append(_format("code_not_compared"))
-    if compared.shared_code.added:
-        lines.append(_format("chapters_added", count=len(compared.shared_code.added)))
-    elif compared.changes and code and code.parts.old == code.parts.new and not code.parts.chapters:
-        lines.append(_format("chapters_removed" if compared.shared_code.has_removed else "runtime_same"))
+    has_same_modules = not compared.shared_code.added and not compared.shared_code.has_removed
+    if compared.changes and has_same_modules and code and code.parts.old == code.parts.new and not code.parts.chapters:
+        lines.append(_format("runtime_same"))
 
     if compared.run:
         lines.append(_format("run", scripts=", ".join(f"{node}.sh" for node in compared.run)))
@@ -228,12 +233,25 @@ def group_changes_by_risk(changes: Sequence[Change], quote: _Quote) -> dict[Risk
         notable_risks = {effect.risk for effect in change.effects} - {Risk.HARMLESS}
         for risk in notable_risks or {change.risk}:
             place = _format_place([effect for effect in change.effects if effect.risk == risk])
-            groups.setdefault(risk, {}).setdefault(place, []).append(_format_change_title(change, quote))
+            groups.setdefault(risk, {}).setdefault(place, []).extend(_list_change_titles(change, quote))
     return {risk: groups[risk] for risk in sorted(groups, key=get_rank, reverse=True)}
 
 
 def _format_risk_heading(risk: Risk) -> str:
     return _format("no_effect") if risk == Risk.NONE else _format("heading", risk=_format(f"risk_{risk}"))
+
+
+def _list_change_titles(change: Change, quote: _Quote) -> list[str]:
+    """Returns the title of a change, or one for each changed entry of a map such as [sysctl]."""
+    name = change.name or change.key
+    old, new = to_plain_value(change.old), to_plain_value(change.new)
+    titles = [
+        _format_change_title(change._replace(name=f"{name}.{format_os_property_value(entry)}", old=was, new=now), quote)
+        for entry, was, now in list_changed_entries(old, new)
+    ]
+    if is_reordered_map(old, new):
+        titles.append(_format_list_change(quote(name), ListChange(removed=[], added=[], order=list(new)), quote))
+    return titles or [_format_change_title(change, quote)]
 
 
 def _format_change_title(change: Change, quote: _Quote) -> str:
@@ -257,8 +275,8 @@ def _format_change_title(change: Change, quote: _Quote) -> str:
 def _format_list_change(name: str, change: ListChange, quote: _Quote) -> str:
     parts = [
         _format(f"list_{part}", items=quote(", ".join(map(format_os_property_value, items))))
-        for part, items in change._asdict().items()
-        if items
+        for part in ("added", "removed", "order")
+        if (items := getattr(change, part))
     ]
     return _format("change_list", key=name, parts="; ".join(parts) or _format("list_same_items"))
 

@@ -25,6 +25,7 @@ from pvegen.comparison.names import name_path
 from pvegen.comparison.removals import correct_removal_steps
 from pvegen.comparison.renames import Rename, find_renamed_nodes
 from pvegen.comparison.rules import assess_edit
+from pvegen.comparison.rules.labels import correct_label_steps
 from pvegen.comparison.surviving_keys import SurvivingKey, find_surviving_keys
 from pvegen.comparison.table_rules import find_diff_rules, list_diff_rules
 from pvegen.comparison.text_changes import list_changed_lines, summarize_value
@@ -241,14 +242,16 @@ class _EffectFinder:
 def _assess_steps(edit: Edit, edited: Description, dropped: Sequence[DroppedObject]) -> list[ChangedStep]:
     """Returns the steps of an edit with their risks. `edited` is the old description with only this edit.
 
-    Each step starts with the risk from its metadata file. Four corrections follow, in this order: the rule of the
-    edited table or key, the rules for network steps, those for removals, and the table's `refine_risk`.
+    Each step starts with the risk from its metadata file. Five corrections follow, in this order: the rule of the
+    edited table or key, the rules for network steps, those for removals, the table's `refine_risk`, and the rule for
+    comments.
     """
     steps = assess_edit(edit)
     steps = correct_network_steps(edit, steps)
     steps = correct_removal_steps(edit, steps, edited, dropped)
     refined_risks = find_diff_rules(edit.path).refine_risk(edit)
-    return [step._replace(risk=refined_risks.get(step.risk, step.risk)) for step in steps]
+    steps = [step._replace(risk=refined_risks.get(step.risk, step.risk)) for step in steps]
+    return correct_label_steps(edit, steps)
 
 
 def _find_unchanged_nodes(before: Mapping[str, NodeCode], after: Mapping[str, NodeCode]) -> set[str]:

@@ -1,4 +1,4 @@
-"""Finds the items that a change of the description adds to a list, or removes from it."""
+"""Finds the items that a change of the description adds to a list or a map, or removes from it."""
 
 from collections.abc import Sequence
 from typing import Any, NamedTuple
@@ -41,3 +41,18 @@ def abbreviate_items(key: str, items: Sequence[Any]) -> list[Any]:
     """Returns the items of the list at this dotted path as a review shows them."""
     is_key_list = key.rpartition(".")[2] in _KEY_LISTS
     return [abbreviate_key(item) for item in items] if is_key_list else list(items)
+
+
+def list_changed_entries(old: Any, new: Any) -> list[tuple[str, Any, Any]]:
+    """Returns (name, old value, new value) for each entry in which two plain values differ, if they are maps."""
+    if not isinstance(old, dict) and not isinstance(new, dict):
+        return []
+    old, new = old or {}, new or {}
+    return [(name, old.get(name), new.get(name)) for name in old | new if old.get(name) != new.get(name)]
+
+
+def is_reordered_map(old: Any, new: Any) -> bool:
+    """Returns whether two plain values are maps whose common entries have another order."""
+    if not isinstance(old, dict) or not isinstance(new, dict):
+        return False
+    return [name for name in old if name in new] != [name for name in new if name in old]

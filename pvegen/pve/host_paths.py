@@ -11,6 +11,16 @@ from pvegen.support.table_files import list_table_files
 
 # Finds "ssh.service" in /etc/systemd/system/ssh.service and in /etc/systemd/system/ssh.service.d/override.conf.
 _UNIT_PATH = re.compile(r"(?:/etc|/usr/local/lib)/systemd/system(?:\.control)?/(?P<unit>[^/]+?)(?:\.d)?(?:/.*)?")
+# The messages at a login. snippets/secrets/lines.awk has the same list.
+_DISPLAYED_PATH = re.compile(r"/etc/(motd|issue|issue\.net|(motd|issue)\.d/[^/]+)")
+# The files that root executes, or whose commands or modules it runs, whatever their mode.
+_ROOT_RUN_PATHS = (
+    "/etc/cron*", "/etc/anacrontab", "/var/spool/cron/*", "/etc/rc.local", "/etc/init.d/*", "/etc/profile*",
+    "/etc/bash.bashrc", "/etc/bashrc*", "/etc/bash_completion.d/*", "/etc/environment", "/etc/ld.so.*", "/root/.*shrc",
+    "/root/.*profile", "/root/.bash_*", "/etc/update-motd.d/*", "/etc/logrotate*", "/etc/udev/rules.d/*",
+    "/usr/lib/udev/*", "/etc/apt/apt.conf*", "/etc/kernel/*.d/*", "/etc/initramfs*", "/etc/network/if-*.d/*",
+    "/etc/dhcp/*hooks*", "/etc/smartmontools/run.d/*", "/etc/zfs/zed.d/*", "*/systemd/system*/*", "*/snippets/*",
+)  # fmt: skip
 
 
 class Reservation(NamedTuple):
@@ -54,6 +64,16 @@ def get_configured_unit(path: str) -> str:
     """Return the name of the systemd unit for a unit file or a drop-in, such as "ssh.service", or else ""."""
     found = _UNIT_PATH.fullmatch(path)
     return found["unit"] if found else ""
+
+
+def is_only_displayed(path: str) -> bool:
+    """Return whether the node is known to do nothing with a file but display it."""
+    return _DISPLAYED_PATH.fullmatch(path) is not None
+
+
+def is_run_by_root(path: str) -> bool:
+    """Return whether root is known to run a file, or the commands in it."""
+    return any(fnmatchcase(normalize_path(path), pattern) for pattern in _ROOT_RUN_PATHS)
 
 
 def get_validating_program(path: str) -> str:

@@ -197,28 +197,81 @@ count_pruned_backups() {
     fi
     if [ -z "$pruning_questions" ]; then return 0; fi
     pruning_answers=$(printf '%s\n' "$pruning_questions" | list_newly_pruned_backups | sort -u)
-    pruning_error=$(printf '%s\n' "$pruning_answers" | sed -n 's/^unknown //p' | head -n 1)
-    if [ -n "$pruning_error" ]; then
-        pruning_effect={{ m("pruning.unknown", error=v("$pruning_error")) }}
-    elif pruned_count=$(printf '%s\n' "$pruning_answers" | grep -c -e ' remove '); then
-        pruning_effect={{ m("pruning.count", count=v("$pruned_count")) }}
-    elif pruned_count=$(printf '%s\n' "$pruning_answers" | grep -c -e ' keep '); then
-        pruning_effect={{ m("pruning.at_risk", count=v("$pruned_count")) }}
-    fi
+    for answer_kind in unknown new remove keep; do
+        if pruning_losses=$(printf '%s\n' "$pruning_answers" | grep -e "^$answer_kind "); then
+            explain_pruning "$answer_kind" "$pruning_losses"
+            return 0
+        fi
+    done
 }
 
-# list_newly_pruned_backups <QUESTIONS: prints "NODE remove VOLUME" for each backup that only the new retention deletes
-# now. A job prunes after it has added its own backup, so a lower retention also prints "NODE keep VOLUME" for each
-# other backup, and "unknown ERROR" if it cannot be tried.
+# explain_pruning KIND LINES: sets $pruning_effect for the lines of one kind from list_newly_pruned_backups.
+explain_pruning() {
+    pruning_effect=$(printf '%s\n' "$2" | print_pruning_scopes)
+    pruning_details=$(printf '%s\n' "$2" | cut -d ' ' -f 5- | sort -u)
+    pruned_count=$(printf '%s\n' "$pruning_details" | grep -c '')
+    case $1 in
+        remove) pruning_effect="$pruning_effect; "{{ m("pruning.count", count=v("$pruned_count")) }} ;;
+        keep) pruning_effect="$pruning_effect; "{{ m("pruning.at_risk", count=v("$pruned_count")) }} ;;
+        unknown)
+            pruning_error=${pruning_details%%"$line_break"*}
+            pruning_effect="$pruning_effect; "{{ m("pruning.unknown", error=v("$pruning_error")) }}
+            ;;
+        *)
+            # Only the first job on a new storage explains why it has no count.
+            case " ${first_pruning_jobs:-} " in
+                *" $pruning_details=$thing "*) ;;
+                *" $pruning_details="*) return 0 ;;
+                *) first_pruning_jobs="${first_pruning_jobs:-} $pruning_details=$thing" ;;
+            esac
+            pruning_effect="$pruning_effect; "{{ m("pruning.new_storage") }}
+            ;;
+    esac
+}
+
+# print_pruning_scopes <LINES: names the guests of each storage and retention, on one line.
+print_pruning_scopes() {
+    cut -d ' ' -f 2-4 | sort -u -k 1,2 -k 3,3n | awk '
+        function finish() { if (count) print scope, count, ids (count > 10 ? " (+" count - 10 ")" : "") }
+        $1 " " $2 != scope { finish(); scope = $1 " " $2; count = 0 }
+        ++count <= 10 { ids = (count > 1 ? ids ", " : "") $3 }
+        END { finish() }' |
+        while read -r pruned_storage pruning_retention pruned_guest_count pruned_guests; do
+            if [ "$pruned_guest_count" = 1 ]; then
+                pruned_guests={{ m("pruning.guest", id=v("$pruned_guests")) }}
+            else
+                pruned_guests={{ m("pruning.guests", ids=v("$pruned_guests")) }}
+            fi
+            printf '%s%s' "${scope_separator:-}" \
+                {{ m("pruning.scope", guests=v("$pruned_guests"), storage=v("$pruned_storage"), retention=v("$pruning_retention")) }}
+            scope_separator='; '
+        done
+}
+
+# list_newly_pruned_backups <QUESTIONS: prints lines "KIND STORAGE RETENTION GUEST DETAIL". These are the kinds:
+#   remove   only the new retention deletes this backup now; DETAIL is "NODE VOLUME"
+#   keep     any other backup, if the retention is lower: a job prunes after it has added its own backup
+#   unknown  a lower retention cannot be tried; DETAIL is the error
+#   new      the same, because the storage in DETAIL does not exist yet
 list_newly_pruned_backups() {
     while read -r asked_node asked_storage comparison new_retention old_retentions asked_guests; do
         if new_marks=$(subtract_todays_losses); then
-            printf '%s\n' "$new_marks" | awk -v node="$asked_node" -v comparison="$comparison" '
-                $1 == "remove" || $1 == "keep" && comparison == "lower" { print node, $0 }'
+            printf '%s\n' "$new_marks" | awk -v node="$asked_node" -v comparison="$comparison" \
+                -v scope="$asked_storage $new_retention" '
+                $1 == "remove" || $1 == "keep" && comparison == "lower" { print $1, scope, $3, node, $2 }'
         elif [ "$comparison" = lower ]; then
-            printf 'unknown %s\n' "$asked_storage on $asked_node: $new_marks"
+            failure_kind=unknown failure_detail="$asked_storage on $asked_node: $new_marks"
+            if is_new_storage "$asked_storage"; then failure_kind=new failure_detail=$asked_storage; fi
+            for asked_guest in $asked_guests; do
+                printf '%s\n' "$failure_kind $asked_storage $new_retention ${asked_guest#*/} $failure_detail"
+            done
         fi
     done
+}
+
+# is_new_storage ID: returns whether the storage does not exist yet.
+is_new_storage() {
+    ! read_storages | cut -d ' ' -f 1 | grep -q -x -F -e "$1"
 }
 
 # subtract_todays_losses: prints the marks of the new retention, without the backups that a retention of today deletes.
@@ -235,9 +288,9 @@ subtract_todays_losses() {
     printf '%s\n' "$marks"
 }
 
-# list_pruning_marks RETENTION: prints "keep|remove VOLUME" for the backups of the current question, or the error. It
-# omits protected and renamed backups, which are never pruned. "pvesm prune-backups --dry-run" makes the same call
-# (dryrun in PVE::API2::Storage::PruneBackups).
+# list_pruning_marks RETENTION: prints "keep|remove VOLUME GUEST" for the backups of the current question, or the
+# error. It omits protected and renamed backups, which are never pruned. "pvesm prune-backups --dry-run" makes the same
+# call (dryrun in PVE::API2::Storage::PruneBackups).
 list_pruning_marks() {
     if [ "$asked_node" = - ]; then printf '%s\n' {{ m("pruning.other_folder") }} && return 1; fi
     if ! dry_run=$(timeout -k 10 300 pvesh get "/nodes/$asked_node/storage/$asked_storage/prunebackups" \
@@ -252,6 +305,6 @@ list_pruning_marks() {
             for (i in entries)
                 if (field[i, "mark"] ~ /^(keep|remove)$/ &&
                     index(guests, " " field[i, "type"] "/" field[i, "vmid"] " "))
-                    print field[i, "mark"], field[i, "volid"]
+                    print field[i, "mark"], field[i, "volid"], field[i, "vmid"]
         }'
 }

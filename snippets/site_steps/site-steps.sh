@@ -2,9 +2,9 @@
 # Functions for the steps that a description adds with [[step]].
 # CHAPTER site-steps {{ digest }}
 
-# name_site_script PATH: makes a plan name the script that this step consists of.
+# name_site_script PATH: makes a plan name the script that this step consists of, if the step has changes.
 name_site_script() {
-    if [ "$phase" = want ] && is_making_plan; then note "also: "{{ m("site.script", path=v("$1")) }}; fi
+    if [ "$phase" = want ] && is_making_plan; then note "script: "{{ m("site.script", path=v("$1")) }}; fi
 }
 
 # want_state WHAT TEST COMMAND...: runs the command in apply, unless the read-only function TEST succeeds. Afterwards

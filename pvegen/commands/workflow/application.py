@@ -22,6 +22,7 @@ from pvegen.commands.workflow.records import ClusterRecords, warn_on_failure
 from pvegen.commands.workflow.verification import verify_nodes
 from pvegen.messages import errors
 from pvegen.messages.catalogue import escape_unprintable
+from pvegen.node_output.plans.change_lines import name_removal
 from pvegen.node_output.plans.effects import count_irreversible_removals
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.receipts.parser import Receipt
@@ -247,7 +248,7 @@ class Application:
             command = self._deployment.request.format_command("apply")
             raise _Stop(Outcome(workflow_message("old_format", command=command), errors.EXIT_FAILURE))
         if self._approval.withholds_removals and removals:
-            print_wrapped(workflow_message("removals_withheld", names=join_names(removals)))
+            print_wrapped(workflow_message("removals_withheld", names=join_names([*map(name_removal, removals)])))
 
         is_preapproved = bool(self._approval.options)
         if not is_preapproved:

@@ -14,7 +14,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen.commands.workflow.records import ClusterRecords, identify_folder, warn_on_failure
+from pvegen.commands.workflow.records import ClusterRecords, identify_folder, name_user, warn_on_failure
 from pvegen.commands.workflow.request import Request
 from pvegen.comparison.deleted_keys import find_kept_key
 from pvegen.describe.derivation.views import View
@@ -68,7 +68,7 @@ class Attribution:
         for drift in self._list_drift({change.step for change in planned}):
             if not self._is_guest_loss(drift) and is_changed_by(planned, drift.entry.table, drift.entry.name):
                 reverted.append(drift)
-        undos = [undo for undo in self._undos if is_undone_by(planned, undo)]
+        undos = [undo for undo in self._undos if is_undone_by(planned, undo) and self._is_notable(undo, planned)]
         return [*self._format_drift("reverts", reverted), *list_undo_lines(undos), *self.explain_stale_clone()]
 
     def explain_failed_steps(self, steps: Collection[str]) -> list[str]:
@@ -90,19 +90,27 @@ class Attribution:
         planned = [*plan.changes for plan in plans]
         names = []
         if self._uncommitted_undos is None:
-            names += self._name_widening_undos(planned)
+            names += [undo.setting.name for undo in self._foreign_undos if self._widens_access(undo, planned)]
         if self._uncommitted_removals is None:
             names += name_removals([removal for removal in self._undone_removals if restores_access(removal, planned)])
         return list(dict.fromkeys(names))
 
-    def _name_widening_undos(self, planned: Sequence[PlannedChange]) -> list[str]:
-        described = list_settings(self._view.description)
-        names = []
-        for undo in self._foreign_undos:
-            last_apply = self.records.history[-1] if undo.apply in self.records.history else undo.apply
-            if widens_access(undo, planned, last_apply.settings, described):
-                names.append(undo.setting.name)
-        return names
+    def _is_notable(self, undo: Undo, planned: Sequence[PlannedChange]) -> bool:
+        """Return whether to name an undo. Users know their own applies, so these count only if access returns."""
+        is_own = undo not in self._foreign_undos and undo.apply.who == self._user
+        return not is_own or self._widens_access(undo, planned)
+
+    def _widens_access(self, undo: Undo, planned: Sequence[PlannedChange]) -> bool:
+        last_apply = self.records.history[-1] if undo.apply in self.records.history else undo.apply
+        return widens_access(undo, planned, last_apply.settings, self._described_settings)
+
+    @cached_property
+    def _described_settings(self) -> Settings:
+        return list_settings(self._view.description)
+
+    @cached_property
+    def _user(self) -> str:
+        return name_user(Path(self._request.file).parent)
 
     def list_kept_keys(self) -> list[DroppedObject]:
         """Return the keys of the last apply that the description lacks, and whose options still have a value.
@@ -211,10 +219,9 @@ class Attribution:
         history, unfinished = self.records.history, self.records.find_unfinished_apply()
         if len(history) < 2 and not unfinished:
             return []
-        described = list_settings(self._view.description)
-        undos = list(find_undos(history, described))
+        undos = list(find_undos(history, self._described_settings))
         if unfinished:
-            undos += find_unfinished_undos(history, unfinished, described)
+            undos += find_unfinished_undos(history, unfinished, self._described_settings)
         return undos
 
     @cached_property

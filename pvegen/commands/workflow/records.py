@@ -97,7 +97,7 @@ class ClusterRecords:
             return
 
         settings = list_settings(self._view.description)
-        who, time = _name_user(folder), self._choose_time()
+        who, time = name_user(folder), self._choose_time()
         facts = ""
         if step:
             settings = add_step_settings(self.history[-1].settings, settings, step)
@@ -134,7 +134,7 @@ class ClusterRecords:
         # A return to the last settings leaves the earlier unfinished apply in effect until it succeeds.
         if settings in (last.settings, self.history[-1].settings):
             return
-        self._begun = Apply(_name_user(folder), self._choose_time(), [identify_folder(folder)], settings)
+        self._begun = Apply(name_user(folder), self._choose_time(), [identify_folder(folder)], settings)
 
         def upload(node: Node) -> None:
             if old := self._records.get(node.name):
@@ -215,7 +215,7 @@ def identify_folder(folder: Path) -> str:
     return hashlib.sha256(repr((socket.gethostname(), str(folder.resolve()))).encode()).hexdigest()[:16]
 
 
-def _name_user(folder: Path) -> str:
+def name_user(folder: Path) -> str:
     """Return the user's name in git, or else USER@HOST."""
     with suppress(OSError, subprocess.TimeoutExpired):
         if name := run_git(folder, "config", "user.name").stdout.decode(errors="replace").strip():

@@ -26,6 +26,7 @@ _CORE_RULES = {
     "node": nodes.assess,
     "time": time_servers.assess,
 }
+_HOST_NAME_KEYS = (("cluster", "domain"), ("network", "extra_hosts"))
 
 
 def assess_edit(edit: Edit) -> list[ChangedStep]:
@@ -41,6 +42,8 @@ def assess_edit(edit: Edit) -> list[ChangedStep]:
 def _assess_by_declaration(edit: Edit) -> list[ChangedStep]:
     if edit.kind != "changed":
         return edit.steps
+    if edit.path in _HOST_NAME_KEYS:
+        return edit.set_risk(Risk.NAME_LOOKUPS, lambda step: step.step == "names")
     if is_immutable_setting(edit.old.description, edit.path):
         return edit.set_risk(Risk.IMMUTABLE, lambda step: step.risk in (Risk.CLUSTER_WIDE, Risk.AFFECTS_GUESTS))
 

@@ -56,6 +56,7 @@ _SILENT_MARKS = (
 _HEADING_WORDS = ("link", "mode", "owner", "down", "activate")
 # A remark about a file's changed attributes: "\ mode ..." or "\ owner ...", optionally after "info ".
 _ATTRIBUTE_CHANGE = re.compile(r"(?:info )?\\ ((?:mode|owner) .*)")
+_PRUNING = re.compile(r"(?P<owner>(?:job|cron|storage)/[^/]+)/backups")
 
 
 class Line(NamedTuple):
@@ -140,6 +141,12 @@ def is_file_removal(change: Change) -> bool:
     return change.kind == "file" and "after none" in change.checksums
 
 
+def _creates_file(change: Change) -> bool:
+    """Return whether the change writes a missing file. "unknown" means that an earlier step may bring one first."""
+    has_content = any(line.startswith("after ") for line in change.checksums)
+    return change.kind == "file" and ("before none" in change.checksums or (has_content and "unknown" in change.marks))
+
+
 def _format_file_command(change: Change, details: Sequence[str]) -> Line:
     # The shell expands "~USER", which starts the path of an account's keys.
     path = change.object if re.fullmatch(r"~[\w./-]+", change.object) else shlex.quote(change.object)
@@ -148,7 +155,7 @@ def _format_file_command(change: Change, details: Sequence[str]) -> Line:
     if targets := list_values(change, "link"):
         return Line(COMMAND, f"ln -sf {shlex.quote(targets[0])} {path}")
 
-    text = plan_message("create" if "before none" in change.checksums else "edit", name=path)
+    text = plan_message("create" if _creates_file(change) else "edit", name=path)
     if any(map(_ATTRIBUTE_CHANGE.fullmatch, details)):
         return Line(COMMAND, text)  # that detail becomes a comment of its own
     attributes = tuple(line for line in details if line.startswith(("mode ", "owner ")))
@@ -164,6 +171,18 @@ def _format_action(change: Change, *, has_diff: bool) -> str:
     if has_diff or not change.title:
         return plan_message("edit", name=change.object)
     return change.title if change.title.startswith(f"{change.object}:") else f"{change.object}: {change.title}"
+
+
+def format_removal(name: str) -> str:
+    """Return the text that precedes the effect of a removal. That of a pruning says itself what happens."""
+    pruning = _PRUNING.fullmatch(name)
+    return pruning["owner"] if pruning else plan_message("remove", name=name)
+
+
+def name_removal(name: str) -> str:
+    """Return the name of a removal for a reader. "job/ID/backups" is a consent to pruning, and not an object."""
+    pruning = _PRUNING.fullmatch(name)
+    return plan_message("pruning", name=pruning["owner"]) if pruning else name
 
 
 def _format_call(call: str) -> str:
@@ -186,6 +205,8 @@ def _split_words(command: str) -> list[str]:
 def _explain_marks(change: Change) -> list[str]:
     """Return the remarks for each command of a change. An unknown mark is shown as it is."""
     omitted = set(_SILENT_MARKS)
+    if _creates_file(change):
+        omitted.add("unknown")
     if "needs-secret" in change.marks:
         omitted.add("conditional")  # the secret is the condition
     marks = [mark for mark in change.mark_names if mark not in omitted]

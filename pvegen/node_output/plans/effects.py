@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pvegen.compat.node_output.unmarked_plans import list_marked_changes
 from pvegen.node_output.plans import plan_message
-from pvegen.node_output.plans.change_lines import list_commands, list_values
+from pvegen.node_output.plans.change_lines import format_removal, list_commands, list_values
 from pvegen.node_output.plans.parser import Change, SavedPlan
 
 CATEGORIES = ("irreversible", "removes", "interrupts", "reboot", "access", "warning")
@@ -56,7 +56,7 @@ def list_removal_lines(plan: SavedPlan, category: str) -> list[str]:
 
     lines = []
     for change in removals:
-        text = plan_message("remove", name=_add_key_comment(change.object, change))
+        text = format_removal(_add_key_comment(change.object, change))
         if "conditional" in change.marks:
             text = plan_message("effect_conditional", text=text)
         effect = effects.get(change.object)
@@ -97,7 +97,13 @@ def _find_effects(change: Change) -> Iterator[tuple[str, str]]:
         for name in removed:
             yield "removes", _add_key_comment(name, change)
     elif "changes-access" in change.marks:
-        yield "access", plan_message("access_step", step=change.step)
+        yield "access", _name_subject(change)
+
+
+def _name_subject(change: Change) -> str:
+    """Return what a change concerns, such as "account/anna". A command's object is only its program."""
+    subject, separator, _action = change.title.partition(": ")
+    return subject if separator else change.object
 
 
 def _describe_interruption(change: Change) -> str:

@@ -17,6 +17,7 @@ from pvegen.node_output.secret_kinds import convert_secret_commands
 
 MAX_NOTES = 3
 """If a step has more notes, only their number is shown."""
+_MAX_ACCESS_NAMES = 8
 
 
 class StepSection(NamedTuple):
@@ -138,7 +139,13 @@ def _join_effects_by_nodes(effects_with_nodes: list[tuple[Effect, list[str]]], c
         if effect.category == category:
             text = plan_message("effect_conditional", text=effect.text) if effect.is_conditional else effect.text
             texts_by_nodes.setdefault(tuple(nodes), []).append(text)
-    return [SharedText("; ".join(texts), list(nodes)) for nodes, texts in texts_by_nodes.items()]
+    return [SharedText(_join_effects(texts, category), list(nodes)) for nodes, texts in texts_by_nodes.items()]
+
+
+def _join_effects(texts: list[str], category: str) -> str:
+    if category != "access" or len(texts) <= _MAX_ACCESS_NAMES:
+        return "; ".join(texts)
+    return plan_message("access_more", text="; ".join(texts[:_MAX_ACCESS_NAMES]), count=len(texts) - _MAX_ACCESS_NAMES)
 
 
 def _list_shared_removals(plans: Iterable[SavedPlan], category: str) -> list[SharedText]:

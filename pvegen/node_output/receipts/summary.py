@@ -18,6 +18,7 @@ import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import NamedTuple
 
+from pvegen.node_output.plans.change_lines import name_removal
 from pvegen.node_output.receipts.history import PastBuild
 from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.receipts.tasks import ROOT_KEY, list_undescribed_objects
@@ -389,7 +390,11 @@ def _list_next_actions(
             # A node that has just joined reports the root keys that it has brought, but the first node removes them.
             is_shared = all(name.startswith(ROOT_KEY) for name in receipt.removals)
             remover = built.order[0] if built and is_shared else node
-            remarks.append(_make_report_message("next_removals", node=remover, objects=", ".join(receipt.removals)))
+            remarks.append(
+                _make_report_message(
+                    "next_removals", node=remover, objects=", ".join(map(name_removal, receipt.removals))
+                )
+            )
         return remarks
     if receipt.warned_kinds:
         return [_make_report_message(f"next_{kind}", node=node) for kind in receipt.warned_kinds]

@@ -11,6 +11,7 @@ from pvegen.tables.collections import (
     risks,
 )
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
+from pvegen.tables.diff_rules import DiffRules
 
 DECLARATION = Declaration(
     checks=(
@@ -21,6 +22,7 @@ DECLARATION = Declaration(
     ),
     planners=(Planner("cluster", plan.plan_cluster_object_steps),),
     assess_risk=risks.assess,
+    diff=DiffRules(refine_risk=risks.refine_risk),
     secrets=Secrets("objects", plan.list_objects_with_secrets),
     probes=(Probe("collections", probe.import_table, shell_file=None, stage="objects"),),
     pull_rules=pull.CollectionRules(),

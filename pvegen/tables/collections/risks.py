@@ -9,3 +9,11 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
     if (edit.kind, edit.path[0], edit.path[-1]) != ("changed", "replication", "target"):
         return None
     return edit.set_risk(Risk.REPLICATION_TARGET, lambda step: step.step == "replication")
+
+
+def refine_risk(edit: Edit) -> dict[Risk, Risk]:
+    """Return {usual risk: more specific risk} for an edit that may end notifications or a replication."""
+    if edit.path[0] == "notifications" and edit.kind != "added":
+        return {Risk.CLUSTER_WIDE: Risk.NOTIFICATIONS}
+    is_ended = edit.kind == "removed" or (edit.path[-1] == "disable" and edit.now)
+    return {Risk.CLUSTER_WIDE: Risk.REPLICATION_ENDS} if edit.path[0] == "replication" and is_ended else {}

@@ -11,5 +11,7 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
 
 
 def refine_risk(edit: Edit) -> dict[Risk, Risk]:
-    """Returns the risk of `sync = "disabled"`."""
+    """Returns the risk of `sync = "disabled"`, and of a first or lower quota."""
+    if edit.path[-1] in ("quota", "refquota") and isinstance(edit.now, int):
+        return {} if isinstance(edit.was, int) and edit.was < edit.now else {Risk.DATASET: Risk.QUOTA}
     return {Risk.DATASET: Risk.UNSYNCED_WRITES} if (edit.path[-1], edit.now) == ("sync", "disabled") else {}

@@ -4,14 +4,25 @@ An edit is one changed key or entry, with a path such as ("file", 0, "mode") or 
 and new value, and `steps` are the steps of the node scripts that it changes.
 """
 
+from collections.abc import Iterable
+
 from pvegen.describe.model.node_scope import select_node_entries
-from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_validating_program
+from pvegen.pve.host_paths import get_boot_follow_up, get_validating_program, is_only_displayed, is_run_by_root
 from pvegen.script.risks import Risk, get_rank
 from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.files.model import File
-from pvegen.tables.files.template import PLACEHOLDER, get_placeholder_name, has_secret
+from pvegen.tables.files.template import PLACEHOLDER, get_placeholder_name, has_secret, list_value_names
 
-_LOGIN_PATHS = ("/etc/pam.", "/etc/security/", "/etc/nsswitch.conf")
+_LOGIN_PATHS = (
+    "/etc/pam.",
+    "/etc/security/",
+    "/etc/nsswitch.conf",
+    "/root/.ssh/",
+    "/etc/hosts.allow",
+    "/etc/hosts.deny",
+)
+_CA_PATHS = ("/usr/local/share/ca-certificates/", "/etc/pki/ca-trust/source/")
+_REPOSITORY_PATHS = ("/etc/apt/sources.list", "/etc/apt/trusted.gpg", "/etc/apt/keyrings/", "/usr/share/keyrings/")
 
 
 def assess(edit: Edit) -> list[ChangedStep] | None:
@@ -20,7 +31,7 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
         return [step._replace(risk=_assess_values(edit, step.node, step.risk)) for step in edit.steps]
     if _leaves_attribute_unchanged(edit):
         return None
-    return [step._replace(risk=_assess_step(edit, step.node, step.step, step.risk)) for step in edit.steps]
+    return [step._replace(risk=risk) for step in edit.steps for risk in _list_step_risks(edit, step)]
 
 
 def _leaves_attribute_unchanged(edit: Edit) -> bool:
@@ -48,19 +59,29 @@ def _assess_values(edit: Edit, node: str, risk: Risk) -> Risk:
     return max(risks, key=get_rank, default=risk)
 
 
-def _assess_step(edit: Edit, node: str, step: str, risk: Risk) -> Risk:
-    if step not in ("files", "apt-files"):
-        return risk
+def _list_step_risks(edit: Edit, step: ChangedStep) -> list[Risk]:
+    """Returns the highest risk of the old and the new file, and that of a secret which the node needs from now on."""
+    if step.step not in ("files", "apt-files"):
+        return [step.risk]
 
     # The name of an added entry is its path, followed by a number if that occurs several times.
     path = edit.now.split()[0] if edit.kind == "added" else edit.old.description.file[edit.entry_index].path
-    old = [file for file in select_node_entries(edit.old.description.file, node, "path") if file.path == path]
-    new = [file for file in select_node_entries(edit.new.description.file, node, "path") if file.path == path]
+    all_old = select_node_entries(edit.old.description.file, step.node, "path")
+    old = [file for file in all_old if file.path == path]
+    new = [file for file in select_node_entries(edit.new.description.file, step.node, "path") if file.path == path]
 
-    risks = [_assess_file(file) for file in (*old, *new)]
+    risk = max(map(_assess_file, (*old, *new)), key=get_rank, default=step.risk)
     if any(file.secret for file in new) and not any(file.secret for file in old):
-        risks.append(Risk.SECRET_FILE)
-    return max(risks, key=get_rank, default=risk)
+        secret_risk = Risk.SECRET_FILE
+    elif _collect_value_names(new) - _collect_value_names(all_old):
+        secret_risk = Risk.SECRET_VALUE
+    else:
+        return [risk]
+    return [risk, secret_risk] if get_rank(risk) > get_rank(secret_risk) else [secret_risk]
+
+
+def _collect_value_names(files: Iterable[File]) -> set[str]:
+    return {name for file in files for name in list_value_names(file)}
 
 
 def _assess_file(file: File) -> Risk:
@@ -68,6 +89,17 @@ def _assess_file(file: File) -> Risk:
         return Risk.ROOT_LOGIN
     if get_boot_follow_up(file.path):
         return Risk.REBOOT
+    if file.path.startswith(_CA_PATHS):
+        return Risk.TRUSTED_CA
+    if file.path.startswith(_REPOSITORY_PATHS):
+        return Risk.REPOSITORY
+    if not file.directory and is_run_by_root(file.path):
+        return Risk.ROOT_FILE
     if file.run or file.validate:
         return Risk.FILE_COMMAND
-    return Risk.SERVICE if file.reload or file.restart or get_configured_unit(file.path) else Risk.FILE
+    if not file.directory and int(file.mode or "0", 8) & 0o111:
+        return Risk.PROGRAM
+    if file.reload or file.restart:
+        return Risk.SERVICE
+    # A link can display any other file.
+    return Risk.DISPLAYED_FILE if is_only_displayed(file.path) and not file.link else Risk.OTHER_FILE

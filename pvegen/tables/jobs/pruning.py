@@ -1,15 +1,17 @@
-"""Finds the changes of backup jobs that delete existing backups sooner, as far as two descriptions show.
+"""Finds the changes of backup jobs that delete backups sooner or make fewer, as far as two descriptions show.
 
 The rules are those of a node script (snippets/jobs/pruning.awk), which also knows the backups and the undescribed jobs.
 """
 
 from collections.abc import Iterator, Sequence
+from functools import cache
 from itertools import product
 from typing import NamedTuple
 
 from pvegen.describe.model.description import Description
 from pvegen.pve.calendar_event import count_periods
 from pvegen.pve.storage import KEEP
+from pvegen.script.risks import Risk
 from pvegen.tables.jobs.model import Backup
 
 Retention = tuple[int, ...]
@@ -61,32 +63,87 @@ _FIELDS = {
 _SAME_RUNS = (1,) * len(KEEP)
 
 
-def prunes_sooner(old: Description, new: Description, job_id: str, key: str | None) -> bool:
-    """Return whether the change of one key of a job, or a new job if `key` is None, shortens a guest's history.
+class _Stages(NamedTuple):
+    """The jobs by their IDs: in each description, and in the old one with and without a single change."""
+
+    old: dict[str, Job]
+    new: dict[str, Job]
+    with_change: dict[str, Job]
+    without_change: dict[str, Job]
+
+
+def assess_pruning(old: Description, new: Description, job_id: str, key: str | None) -> Risk | None:
+    """Return the risk if the change of one key of a job, or a new job if `key` is None, shortens a guest's history.
+
+    It must do so by itself, and the changes of other jobs must not make up for it. A guest that no job has backed up
+    to this storage usually has no history there.
+    """
+    if key is not None and key not in _FIELDS:
+        return None
+    jobs = _list_stages(old, new, job_id, key)
+    job = jobs.new[job_id]
+    # A disabled job may be enabled at any time, so the changes of its retention count too.
+    paused_id = None if job.is_enabled else job_id
+
+    risk = None
+    for group in _list_groups(job, [*jobs.old.values(), *jobs.new.values()], new):
+        changed = _get_history(jobs.with_change, group, new, paused_id)
+        if not _is_shorter(changed, _get_history(jobs.without_change, group, new, paused_id)):
+            continue
+        if _is_shorter(_get_history(jobs.new, group, new, paused_id), _get_history(jobs.old, group, old, paused_id)):
+            # A paused job has left backups, but resuming it prunes them only as it did before.
+            if any(_covers(other, group) for name, other in jobs.old.items() if (name, key) != (job_id, "enabled")):
+                return Risk.PRUNES_BACKUPS
+            risk = Risk.BACKUPS_BEGIN
+    return risk
+
+
+def makes_fewer_backups(old: Description, new: Description, job_id: str, key: str | None) -> bool:
+    """Return whether the change of one key of a job, or its deletion if `key` is None, leaves a guest fewer runs.
 
     It must do so by itself, and the changes of other jobs must not make up for it.
     """
     if key is not None and key not in _FIELDS:
         return False
+    jobs = _list_stages(old, new, job_id, key)
+    all_jobs = [*jobs.old.values(), *jobs.new.values()]
+    return any(
+        _count_runs(jobs.with_change, guest, node.name) < _count_runs(jobs.without_change, guest, node.name)
+        and _count_runs(jobs.new, guest, node.name) < _count_runs(jobs.old, guest, node.name)
+        for guest, node in product(_collect_guests(all_jobs), new.node)
+    )
+
+
+def _list_stages(old: Description, new: Description, job_id: str, key: str | None) -> _Stages:
     old_jobs = {table.id: _convert_job(table, None) for table in old.backup}
     new_jobs = {table.id: _convert_job(table, old_jobs.get(table.id)) for table in new.backup}
-    job = new_jobs[job_id]
-
-    with_change = {**old_jobs, job_id: job}
+    with_change = {name: job for name, job in old_jobs.items() if name != job_id}
     without_change = dict(old_jobs)
-    if key is not None and job_id in old_jobs:
-        field = _FIELDS[key]
-        without_change[job_id] = job._replace(**{field: getattr(old_jobs[job_id], field)})
-    # A disabled job may be enabled at any time, so the changes of its retention count too.
-    paused_id = None if job.is_enabled else job_id
+    if job := new_jobs.get(job_id):
+        with_change[job_id] = job
+        if key is not None and job_id in old_jobs:
+            field = _FIELDS[key]
+            without_change[job_id] = job._replace(**{field: getattr(old_jobs[job_id], field)})
+    return _Stages(old_jobs, new_jobs, with_change, without_change)
 
-    for group in _list_groups(job, [*old_jobs.values(), *new_jobs.values()], new):
-        changed = _get_history(with_change, group, new, paused_id)
-        if not _is_shorter(changed, _get_history(without_change, group, new, paused_id)):
-            continue
-        if _is_shorter(_get_history(new_jobs, group, new, paused_id), _get_history(old_jobs, group, old, paused_id)):
-            return True
-    return False
+
+def _count_runs(jobs: dict[str, Job], guest: int | str | None, node: str) -> int:
+    """Return how often in a year the jobs back up a guest, to any storage."""
+    covering = [job for job in jobs.values() if job.is_enabled and _covers(job, Group(job.storage, guest, node))]
+    return sum(_count_scheduled_runs(job.schedule) for job in covering)
+
+
+@cache
+def _count_scheduled_runs(schedule: str) -> int:
+    return count_periods([schedule])[0]
+
+
+def _collect_guests(jobs: Sequence[Job]) -> set[int | str | None]:
+    """Return the guests and pools that the jobs name, and None for any other guest."""
+    guests: set[int | str | None] = {None}
+    for job in jobs:
+        guests.update(job.selection.guests, job.selection.exclude, [job.selection.pool])
+    return guests
 
 
 def has_described_retention(description: Description, job: Backup) -> bool:
@@ -117,11 +174,8 @@ def _convert_job(table: Backup, earlier: Job | None) -> Job:
 
 def _list_groups(job: Job, all_jobs: Sequence[Job], description: Description) -> Iterator[Group]:
     """Yield the groups that `job` adds backups to, with one guest for each set of jobs that may cover it."""
-    guests: set[int | str | None] = {None}
-    for other in all_jobs:
-        guests.update(other.selection.guests, other.selection.exclude, [other.selection.pool])
     covering_sets = set()
-    for guest, node in product(guests, description.node):
+    for guest, node in product(_collect_guests(all_jobs), description.node):
         group = Group(job.storage, guest, node.name)
         covering_set = tuple(_covers(other, group) for other in all_jobs)
         if _covers(job, group) and covering_set not in covering_sets:

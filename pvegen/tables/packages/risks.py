@@ -8,7 +8,7 @@ from pvegen.tables.edit import ChangedStep, Edit
 def assess(edit: Edit) -> list[ChangedStep] | None:
     """Returns the changed steps for a package list, a component, a key or a further repository."""
     if "repository" in edit.path:
-        return edit.set_risk(Risk.HARMLESS if edit.kind == "removed" else Risk.REPOSITORY)
+        return edit.set_risk(Risk.MIRROR if edit.kind == "removed" else Risk.REPOSITORY)
     if edit.path[-1] in ("ceph_key", "system_key", "security_key", "proxmox_key") and edit.steps:
         return edit.set_risk(Risk.HARMLESS if edit.kind == "removed" else Risk.REPOSITORY)
     if edit.path[-1] in ("ceph", "system", "security", "proxmox") and edit.now is not None:
