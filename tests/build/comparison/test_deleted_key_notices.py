@@ -37,10 +37,10 @@ def load_view(tables: str) -> View:
     [
         (BEN, 'email = "ben@example.org"', "unset", "shared", "defaults:\n  user/ben@pve, email"),
         (BEN, "enable = false", "keeps-value", "left", 'enable: unset = ["enable"] would undo it'),
-        ("", '[datacenter]\nkeyboard = "de"', "unset", "shared", "datacenter.keyboard"),
+        ("", '[datacenter]\nkeyboard = "de"', "unset", "harmless", "datacenter.keyboard"),
         ("", '[datacenter]\nmac_prefix = "02:AB"', "keeps-value", "left", 'unset = ["mac_prefix"]'),
         (JOB, "keep_monthly = 6", "keeps-value", "left", 'unset = ["keep_monthly"]'),
-        (JOB, "enabled = false", "reset", "prunes_backups", "removal:\n  job/nightly, enabled"),
+        (JOB, "enabled = false", "reset", "backups_begin", "removal:\n  job/nightly, enabled"),
         (JOB, 'days = ["sat"]', "unset", "prunes_backups", "job/nightly, days"),
         (JOB, "guests = [100]", "widened", "widens", "removal:\n  job/nightly, guests"),
         (JOB, 'pool = "web"', "widened", "widens", "removal:\n  job/nightly, pool"),
@@ -104,7 +104,7 @@ def test_a_pool_in_place_of_guests_does_not_widen_the_job() -> None:
     old, new = load_view(JOB + "guests = [100]\n"), load_view(JOB + 'pool = "web"\n')
     assert list(list_deleted_keys(old, new)) == []
     risks = {effect.risk for change in compare_views(old, new).changes for effect in change.effects}
-    assert "prunes_backups" in risks and "widens" not in risks
+    assert "fewer_backups" in risks and "widens" not in risks
 
 
 def test_the_keys_of_a_deleted_built_in_object_are_named() -> None:

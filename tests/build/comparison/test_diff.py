@@ -183,7 +183,8 @@ def check_changed_keys_are_reported(
             else:
                 count = len(list_holders(rich.description.acl[int(leaf.path[1])])) if table == "Acl" else 1
                 assert [one.kind for one in key] == ["changed"] * count, (leaf.path, report)
-                assert f"{key[0].name}: " in report
+                # A map has a line for each changed entry.
+                assert f"{key[0].name}: " in report or f'{key[0].name}."' in report
             made = {script.node: script.text for script in workstation.render_scripts(view)}
             differing = {node for node in made if made[node] != right.get(node)}
             # A node that loses a step of the site, a Linux group or a dataset has nothing to do.

@@ -158,9 +158,7 @@ def test_changed_lines_and_values_have_the_risk_of_their_file(tmp_path: Path) ->
 def test_the_runtime_command_prints_the_new_shared_code_that_diff_names(tmp_path: Path) -> None:
     workstation.write_build(BASE, tmp_path)
     (tmp_path / "cluster.toml").write_text(BASE + '[kernel]\nparameters = ["iommu=pt"]\n')
-    shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
     names = json.loads(workstation.run_pvegen("diff", "--format", "json", cwd=tmp_path).stdout)["chapters_added"]
-    assert f"new in the scripts: {len(names)}\n" in shown
     printed = workstation.run_pvegen("runtime", "--chapter", ",".join(names), cwd=tmp_path).stdout
     assert "kernel" in names and re.findall(r"^# CHAPTER (\S+)", printed, re.MULTILINE) == names
     wrong = workstation.run_pvegen("runtime", "--chapter", "kernal", cwd=tmp_path)

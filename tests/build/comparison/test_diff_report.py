@@ -119,12 +119,11 @@ def test_the_order_of_lines_is_a_setting_also_in_the_manifest(tmp_path: Path) ->
 
 
 @pytest.mark.not_quick
-def test_shared_code_that_enters_the_scripts_is_counted(tmp_path: Path) -> None:
+def test_shared_code_that_enters_the_scripts_is_not_called_unchanged(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(PLAIN, "utf-8")
     workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)
     (tmp_path / "cluster.toml").write_text(PLAIN + 'nic = "eth0"\ngateway = "10.0.0.1"\n' + ADMINS, "utf-8")
     shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
     added = json.loads(workstation.run_pvegen("diff", "--format", "json", cwd=tmp_path).stdout)["chapters_added"]
     assert {"runtime-ifupdown2", "permissions"} <= set(added)
-    assert f"in the scripts: {len(added)}\n" in shown
     assert not has_command_message(shown, "review", "runtime_same")

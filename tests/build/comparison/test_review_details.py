@@ -83,7 +83,22 @@ def test_the_removal_of_a_membership_keeps_the_other_groups(tmp_path: Path) -> N
 def test_shared_code_that_leaves_the_scripts_is_not_called_unchanged(tmp_path: Path) -> None:
     workstation.write_build(HEAD + FIREWALL, tmp_path)
     (tmp_path / "cluster.toml").write_text(HEAD)
-    assert has_command_message(workstation.run_pvegen("diff", cwd=tmp_path).stdout, "review", "chapters_removed")
+    shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
+    assert "firewall" in shown and not has_command_message(shown, "review", "runtime_same")
+
+
+@pytest.mark.parametrize(
+    ("table", "old", "new", "line"),
+    [
+        ("[sysctl]\n", '"vm.swappiness" = 10', '"vm.swappiness" = 1', 'sysctl."vm.swappiness": "10" → "1"'),
+        ("[sysctl]\n", '"vm.swappiness" = 10', "", 'sysctl."vm.swappiness": "10" → (not set)'),
+        ('[[file]]\npath = "/etc/a"\n[file.lines]\n', 'b = "b 1"', 'b = "b 2"', 'file[/etc/a].lines."b": "b 1" → "b 2"'),
+    ],
+)
+def test_only_the_changed_entry_of_a_map_is_shown(tmp_path: Path, table: str, old: str, new: str, line: str) -> None:
+    start = HEAD + table + ('"kernel.panic" = 5\n' if "sysctl" in table else 'panic = "panic 5"\n')
+    text = compare(tmp_path, f"{start}{old}\n", f"{start}{new}\n", "text")
+    assert f"    {line}\n" in text and "panic" not in text
 
 
 def test_a_firewall_object_is_removed_without_a_command(tmp_path: Path) -> None:

@@ -139,6 +139,22 @@ def test_a_plan_counts_the_backups_that_a_change_loses(
     assert list_losses(make_node(tmp_path, *jobs), commands) == losses
 
 
+def list_effects(shell: ShellRunner, commands: str) -> list[str]:
+    return re.findall(r"(?m)^effect 1 (.*)", run_step(shell, commands, "call=check is_planning=yes"))
+
+
+def test_a_plan_names_the_guests_that_lose_backups_with_storage_and_retention(tmp_path: Path) -> None:
+    [effect] = list_effects(make_node(tmp_path, NAS.replace("100", "100,101,102")), LOWER)
+    assert " guests 100, 101 on storage nas with retention keep-last=3; " in effect and effect.endswith(" 14")
+
+
+def test_a_plan_says_once_that_a_new_storage_cannot_be_listed(tmp_path: Path) -> None:
+    jobs = [f"want_job {job} storage=new vmid={guest} prune-backups+=keep-last=3" for job, guest in (("a", 100), ("b", 101))]
+    first, second = list_effects(make_node(tmp_path), "; ".join(jobs))
+    assert " guest 100 on storage new " in first and first.endswith("cannot be listed yet")
+    assert second.endswith(" guest 101 on storage new with retention keep-last=3")
+
+
 def test_the_retention_of_vzdump_conf_is_the_last_resort(tmp_path: Path) -> None:
     shell = make_node(tmp_path)
     shell.write("/etc/vzdump.conf", "#prune-backups: keep-last=1\nprune-backups: keep-last=9\n")
@@ -266,7 +282,7 @@ def test_the_plan_and_diff_agree_on_what_is_a_removal(tmp_path: Path, name: str)
 
     changes = compare_views(load_view(DESCRIBED_NAS + old), load_view(DESCRIBED_NAS + new)).changes
     risks = {effect.risk for change in changes for effect in change.effects}
-    assert ("prunes_backups" in risks) == (name in REMOVALS)
+    assert bool(risks & {"prunes_backups", "backups_begin"}) == (name in REMOVALS)
 
 
 def test_a_job_of_vzdump_cron_is_among_todays_settings(tmp_path: Path) -> None:

@@ -180,10 +180,10 @@ def test_a_long_review_of_several_clusters_keeps_the_risks_with_their_clusters(a
     assert comment.endswith("\n\n".join(block for block in sections if block.startswith("**")))
 
 
-def test_a_shortened_list_does_not_read_like_a_revocation(api: Api) -> None:
-    line = f"- `ssh.root_keys`: without `{'a' * 70_000}`; now with `b`"
+def test_a_shortened_list_still_shows_that_items_are_deleted(api: Api) -> None:
+    line = f"- `ssh.root_keys`: added `{'a' * 70_000}`; deleted `b`"
     [comment] = api.post(line)
-    assert comment.endswith("`ssh.root_keys`: without ...; now with ...")
+    assert comment.endswith("`ssh.root_keys`: added ...; deleted ...")
 
 
 @pytest.mark.parametrize("status", [403, 301])

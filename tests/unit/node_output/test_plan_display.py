@@ -53,6 +53,7 @@ def show_change(change: str, *, verbose: bool = False) -> list[str]:
         ("change time unit ntpd\nrun systemctl enable ntpd\nrun systemctl start ntpd", ["systemctl enable --now ntpd"]),
         ("change time file /etc/localtime\nbefore 11\nlink /usr/a b", ["ln -sf '/usr/a b' /etc/localtime"]),
         ("change files file /a\nbefore none\nrun curl https://b/a", ["curl https://b/a", "create /a"]),
+        ("change files file /a\nmark unknown\nafter 22\n+a", ["create /a", "  + a"]),
         (REMOVED_FILE.format(1), ["rm '/etc/a b'"]),
         ("change site-a command touch\ntitle a: run touch a b\nrun touch 'a b'", ["touch 'a b'"]),
         ("change accounts command close_account\ncall close_account ben\n-login", ["close the account ben", "  - login"]),
@@ -88,6 +89,19 @@ def test_a_change_is_shown_once_as_a_command_or_a_diff(change: str, lines: list[
 def test_the_summary_names_a_removed_key_with_its_comment(change: str, comment: str, shown: str) -> None:
     plan = build_plan("pve1", f"change root-keys {change}\n-ssh-ed25519 AAAA{comment}")
     assert show(plan)[-1].endswith(f"root-key/SHA256:a{shown}")
+
+
+def test_the_summary_names_the_objects_whose_access_changes() -> None:
+    changes = [f"change access object user/{number}@pve\nmark changes-access" for number in range(9)]
+    account = "change accounts command useradd\ntitle account/anna: create\nrun useradd anna\nmark changes-access"
+    summary = " ".join(" ".join(show(build_plan("pve1", account, *changes))).split())
+    assert "pve1: account/anna; user/0@pve; " in summary and summary.endswith("user/6@pve; and 2 more")
+
+
+def test_the_summary_does_not_call_pruning_the_removal_of_an_object() -> None:
+    change = "change backup removal job/a/backups\nrun pvesh set /cluster/backup/a\nmark irreversible\nmark removes"
+    plan = build_plan("pve1", change, header="removal job/a/backups: prunes the backups of guest 100\n")
+    assert show(plan)[-1].endswith(" pve1: job/a: prunes the backups of guest 100")
 
 
 def test_a_hidden_line_keeps_its_number() -> None:
