@@ -1,4 +1,4 @@
-"""The risk that a change to a storage makes the volumes of guests unreachable, or deletes backups.
+"""The risk that a change to a storage makes the volumes of guests unreachable, or deletes or ends backups.
 
 An edit is one changed key or entry, with a path such as ("storage", 0, "content"). `was` and `now` are its old and new
 value.
@@ -35,7 +35,9 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
 
 
 def refine_risk(edit: Edit) -> dict[Risk, Risk]:
-    """Maps the step's usual risk to that of pruned backups, if the edit shortens the retention."""
+    """Maps the step's usual risk to that of fewer backups, or of pruned ones if the edit shortens the retention."""
+    if _ends_backups(edit):
+        return {Risk.CLUSTER_WIDE: Risk.FEWER_BACKUPS}
     if edit.path[-1] not in pve_storage.KEEP:
         return {}
     old = edit.old.description.storage[edit.entry_index]
@@ -52,6 +54,25 @@ def _changes_fixed_esxi_server(edit: Edit) -> bool:
     """Returns whether the edit changes the server of an ESXi storage, which the target's newest release refuses."""
     is_esxi_server = edit.path[-1] == "server" and edit.old.description.storage[edit.entry_index].type == "esxi"
     return is_esxi_server and not target_lacks_feature(edit.new.target, pve_storage.FIXED_ESXI_SERVER_SINCE)
+
+
+def _ends_backups(edit: Edit) -> bool:
+    """Returns whether a storage for backups takes none afterwards, at least on some nodes."""
+    if edit.kind == "added" or "download" in edit.path:
+        return False
+    if "backup" not in pve_storage.get_content_types(edit.old.description.storage[edit.entry_index]):
+        return False
+    if edit.kind == "removed":
+        return True
+    match edit.path[-1]:
+        case "disable":
+            return bool(edit.now)
+        case "content":
+            return bool(edit.now) and "backup" not in edit.now
+        case "nodes":
+            all_nodes = {node.name for node in edit.new.description.node}
+            return bool(edit.now) and not all_nodes.intersection(edit.was or all_nodes) <= set(edit.now)
+    return False
 
 
 def _get_new_value(edit: Edit) -> Any:

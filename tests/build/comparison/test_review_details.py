@@ -92,7 +92,12 @@ def test_shared_code_that_leaves_the_scripts_is_not_called_unchanged(tmp_path: P
     [
         ("[sysctl]\n", '"vm.swappiness" = 10', '"vm.swappiness" = 1', 'sysctl."vm.swappiness": "10" → "1"'),
         ("[sysctl]\n", '"vm.swappiness" = 10', "", 'sysctl."vm.swappiness": "10" → (not set)'),
-        ('[[file]]\npath = "/etc/a"\n[file.lines]\n', 'b = "b 1"', 'b = "b 2"', 'file[/etc/a].lines."b": "b 1" → "b 2"'),
+        (
+            '[[file]]\npath = "/etc/a"\n[file.lines]\n',
+            'b = "b 1"',
+            'b = "b 2"',
+            'file[/etc/a].lines."b": "b 1" → "b 2"',
+        ),
     ],
 )
 def test_only_the_changed_entry_of_a_map_is_shown(tmp_path: Path, table: str, old: str, new: str, line: str) -> None:

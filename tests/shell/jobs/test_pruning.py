@@ -149,7 +149,9 @@ def test_a_plan_names_the_guests_that_lose_backups_with_storage_and_retention(tm
 
 
 def test_a_plan_says_once_that_a_new_storage_cannot_be_listed(tmp_path: Path) -> None:
-    jobs = [f"want_job {job} storage=new vmid={guest} prune-backups+=keep-last=3" for job, guest in (("a", 100), ("b", 101))]
+    jobs = [
+        f"want_job {job} storage=new vmid={guest} prune-backups+=keep-last=3" for job, guest in (("a", 100), ("b", 101))
+    ]
     first, second = list_effects(make_node(tmp_path), "; ".join(jobs))
     assert " guest 100 on storage new " in first and first.endswith("cannot be listed yet")
     assert second.endswith(" guest 101 on storage new with retention keep-last=3")
