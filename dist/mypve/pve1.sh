@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ec0f5cf1bf466f08041ce30e84b2ec2c4b749a525851f479bd3769c61a59fbd7'
+digest='94b205dd579929b3ebc2f465eaafe754fb028c89fdc3668dbe40be0cca96f3ad'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -8476,7 +8476,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 0aa352019c542b7741b80ae4e16de544d7a6a19040d3d4940bf05d14c67bdd23
+# RUNTIME 0.17.0 etcnet e312d814d114d075c5d0d81bcbc40eec4081fadddb674b4231986e00bd5b2d4f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13083,13 +13083,17 @@ print_plan() {
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
     # The plan must not depend on where the script is stored.
-    printf '%s' "$tap" | path="sh $again " awk -v short="sh $node.sh " "$awk_tap"'
+    site_changes=$(printf '%s\n' "$planned_changes" | awk '/^change site-/ && !seen[$2]++ { printf " %s ", $2 }')
+    printf '%s' "$tap" | path="sh $again " changed=$site_changes awk -v short="sh $node.sh " "$awk_tap"'
         function add(kind, text,    at) {
             if (at = index(text, ENVIRON["path"]))
                 text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))
             print kind, TapStep ":", text
         }
         TapKind == "note" && sub(/^also: /, "", TapText) { add(is_warning ? "warning" : "note", TapText) }
+        TapKind == "note" && sub(/^script: /, "", TapText) && index(ENVIRON["changed"], " " TapStep " ") {
+            add("note", TapText)
+        }
         { is_warning = TapKind == "note" && TapText == "warning" }
         TapKind == "summary" && sub(/: /, " ", TapText) { print "step", TapText }
         TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
@@ -26402,6 +26406,8 @@ function is_harmless_command(text) {
 
 function hide_in_line(path, text,    lead) {
     if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+(: [a-z ]+)?|#!\/bin\/(ba)?sh)$/) return text
+    # Each login displays these files. pvegen/pve/host_paths.py has the same list.
+    if (path ~ /^\/etc\/(motd|issue|issue[.]net|(motd|issue)[.]d\/[^\/]+)$/) return hide_named_setting(text)
     match(text, /^[ \t]*(#+[ \t]*)?/)
     lead = substr(text, 1, RLENGTH)
     text = substr(text, RLENGTH + 1)

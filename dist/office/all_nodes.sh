@@ -317,7 +317,8 @@ find_signed_archive() {
 # print_archive_in FOLDER: prints the path of its signed archive. Fails unless that has these scripts.
 print_archive_in() {
     [ -f "$1/$cluster.tar.sig" ] && is_safe_for_report "$1" || return 1
-    tar -x -O -f "$1/$cluster.tar" "$cluster/SHA256SUMS" 2>/dev/null |
+    # A copy made with "cp *" lacks the settings for ShellCheck.
+    tar -x -O -f "$1/$cluster.tar" "$cluster/SHA256SUMS" 2>/dev/null | grep -v -e ' [.]shellcheckrc$' |
         (cd "$folder" && sha256sum -c --status 2>/dev/null) || return 1
     printf '%s\n' "$1/$cluster.tar"
 }
@@ -3591,7 +3592,7 @@ install_script() {
     update_script=''
     if is_bundled update.sh; then update_script=update.sh; fi
     # shellcheck disable=SC2016
-    tar -c -h -f - -C "$folder" "$1.sh" $update_script | on_node "$1" sh -c '
+    tar -c -h -f - -C "$folder" "$1.sh" ${update_script:+"$update_script"} | on_node "$1" sh -c '
         unpacked=$(mktemp -d /run/pvegen-scripts.XXXXXX) || exit 1
         trap "rm -rf $unpacked" EXIT
         tar -x -m -o -f - -C "$unpacked" && sh "$unpacked/$1.sh" "$2"

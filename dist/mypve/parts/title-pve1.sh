@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ec0f5cf1bf466f08041ce30e84b2ec2c4b749a525851f479bd3769c61a59fbd7'
+digest='94b205dd579929b3ebc2f465eaafe754fb028c89fdc3668dbe40be0cca96f3ad'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ce5aaca32dd4f11bef1a59bc9ff804c410bd5ca40066ce6604b509cb597e9840'
+digest='72105e8f0dde6c5b4975b538ab1093a10d5f2ec67b048515b6178d3ff37ff991'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -11,13 +11,17 @@ print_plan() {
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
     # The plan must not depend on where the script is stored.
-    printf '%s' "$tap" | path="sh $again " awk -v short="sh $node.sh " "$awk_tap"'
+    site_changes=$(printf '%s\n' "$planned_changes" | awk '/^change site-/ && !seen[$2]++ { printf " %s ", $2 }')
+    printf '%s' "$tap" | path="sh $again " changed=$site_changes awk -v short="sh $node.sh " "$awk_tap"'
         function add(kind, text,    at) {
             if (at = index(text, ENVIRON["path"]))
                 text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))
             print kind, TapStep ":", text
         }
         TapKind == "note" && sub(/^also: /, "", TapText) { add(is_warning ? "warning" : "note", TapText) }
+        TapKind == "note" && sub(/^script: /, "", TapText) && index(ENVIRON["changed"], " " TapStep " ") {
+            add("note", TapText)
+        }
         { is_warning = TapKind == "note" && TapText == "warning" }
         TapKind == "summary" && sub(/: /, " ", TapText) { print "step", TapText }
         TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |

@@ -220,6 +220,8 @@ function is_harmless_command(text) {
 
 function hide_in_line(path, text,    lead) {
     if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+(: [a-z ]+)?|#!\/bin\/(ba)?sh)$/) return text
+    # Each login displays these files. pvegen/pve/host_paths.py has the same list.
+    if (path ~ /^\/etc\/(motd|issue|issue[.]net|(motd|issue)[.]d\/[^\/]+)$/) return hide_named_setting(text)
     match(text, /^[ \t]*(#+[ \t]*)?/)
     lead = substr(text, 1, RLENGTH)
     text = substr(text, RLENGTH + 1)

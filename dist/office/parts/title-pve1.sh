@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bca6ed777747ed6eef7512e54d07a0034d77d744583565487314c3221c639766'
+digest='4e7fcc8309e0b90acab38dfad7ed5d4aa1786c89cbda7558a612ceadb73b6c9f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

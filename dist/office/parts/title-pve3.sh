@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9c8aeeb1388713e6d28abd9b4b892b670e162339d6c9ec307a291c897edd9fb5'
+digest='79a83e7643cb72b740ce9b1bf4a017ba7261465e75de72c2f6782274c2d420b1'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

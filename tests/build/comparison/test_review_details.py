@@ -90,8 +90,8 @@ def test_shared_code_that_leaves_the_scripts_is_not_called_unchanged(tmp_path: P
 @pytest.mark.parametrize(
     ("table", "old", "new", "line"),
     [
-        ("[sysctl]\n", '"vm.swappiness" = 10', '"vm.swappiness" = 1', 'sysctl."vm.swappiness": "10" → "1"'),
-        ("[sysctl]\n", '"vm.swappiness" = 10', "", 'sysctl."vm.swappiness": "10" → (not set)'),
+        ("[sysctl]\n", '"vm.swappiness" = 10', '"vm.swappiness" = 1', 'sysctl."vm.swappiness": 10 → 1'),
+        ("[sysctl]\n", '"vm.swappiness" = 10', "", 'sysctl."vm.swappiness": 10 → (not set)'),
         (
             '[[file]]\npath = "/etc/a"\n[file.lines]\n',
             'b = "b 1"',

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.sandbox
 
 SHOWN, SECRET = "Welcome aboard", "hunter2"
 FILES: dict[str, str | tuple[str, int]] = {
-    "/etc/motd": f"{SHOWN}\npassword = {SECRET}\nhttps://anna:{SECRET}@example.org\n",
+    "/etc/app.conf": f"{SHOWN}\npassword = {SECRET}\nhttps://anna:{SECRET}@example.org\n",
     "/etc/private.conf": (f"{SECRET} a\n", 0o640),
     "/srv/closed/app.conf": f"{SECRET} b\n",
     "/etc/app.pem": f"-----BEGIN PRIVATE KEY-----\n{SECRET}\n-----END PRIVATE KEY-----\n",

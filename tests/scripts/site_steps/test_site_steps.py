@@ -51,6 +51,8 @@ def test_a_step_is_planned_applied_verified_and_rolled_back(box: Sandbox, tmp_pa
     assert box.read("/etc/fan.conf") == f"{LABEL}\n"
     assert not box.exists("/root/executed")
     support.run(box, "verify", *ONLY).expect(0)
+    support.run(box, "plan", "/root/plan", *ONLY).expect(0)
+    assert "note site-fan-curve: " not in box.read("/root/plan")
     support.run(box, "rollback").expect(0)
     assert not box.exists("/etc/fan.conf")
 

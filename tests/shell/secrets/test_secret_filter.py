@@ -41,6 +41,7 @@ SECRET_LINES = [
     ("/etc/corosync/corosync.conf", f"  key: {SECRET}", "  (hidden)"),
     ("/etc/ipsec.secrets", f"10.0.0.1 10.0.0.2 : XAUTH {SECRET}", "(hidden)"),
     ("/etc/timezone", f"# login {SECRET}", "# (hidden)"),
+    ("/etc/motd", f"password = {SECRET}", "password = (hidden)"),
     ("/etc/site.conf", f"address {SECRET}", "(hidden)"),
 ]
 HARMLESS_LINES = [
@@ -61,6 +62,7 @@ HARMLESS_LINES = [
     ("/etc/ssh/sshd_config", '"PermitRootLogin" prohibit-password'),
     ("/etc/chrony/chrony.conf", "pool 2.pool.example.org iburst"),
     ("/etc/timezone", "Etc/UTC"),
+    ("/etc/motd", "The programs included with the Debian GNU/Linux system are free software;"),
 ]
 # Pieces of text that mean something to a plan, to TAP, to the shell or to the filter.
 PIECES = [
