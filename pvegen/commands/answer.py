@@ -21,15 +21,16 @@ from pvegen.tables.accounts.model import split_login_key
 from pvegen.tables.install.answers import RootLogin, render_answer_file
 from pvegen.tables.install.crypt import hash_password, is_password_hash
 from pvegen.tables.install.derivation import (
+    BOND_AND_VLAN_SINCE,
     derive_installation,
     fits_any_machine,
     has_data_disks,
     is_installation_described,
     is_positional_name,
-    list_lower_interfaces,
     list_named_nics,
     list_pinned_names,
 )
+from pvegen.tables.install.uplink import build_uplink_sections, needs_untagged_port
 from pvegen.targets import Target, Targets
 
 _MIN_PASSWORD_LENGTH = 8
@@ -137,12 +138,8 @@ def _check_positional_names(view: View, target: Target) -> None:
 
 
 def _warn_of_plain_nics(view: View) -> None:
-    """Warns of the nodes whose address needs a VLAN or LACP, neither of which the installer sets up."""
-    names = []
-    for node in view.nodes:
-        if any(lower.kind == "vlan" or lower.bond_mode == "802.3ad" for lower in list_lower_interfaces(node)):
-            names.append(node.name)
-    if names:
+    """Warns of the nodes whose address needs a VLAN or LACP that the installer does not set up."""
+    if names := [node.name for node in view.nodes if needs_untagged_port(node, derive_installation(view, node))]:
         print(_format("plain_nic", nodes=", ".join(names)), file=sys.stderr)
 
 
@@ -221,6 +218,8 @@ def _print_answer_summary(view: View, target: Target, output: Path, login: RootL
     settings = {node.name: derive_installation(view, node) for node in view.nodes}
     pins_nic_names = any(list_pinned_names(node, settings[node.name]) for node in view.nodes)
     version = target.release["pins_nics_from" if pins_nic_names else "answers_from"]
+    if any(build_uplink_sections(node, settings[node.name]) for node in view.nodes):
+        version = BOND_AND_VLAN_SINCE
     print(_format("made", path=output, version=version))
 
     width = max(map(len, settings)) + len(".toml")

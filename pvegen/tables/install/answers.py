@@ -7,6 +7,7 @@ lazy import tomli_w
 from pvegen.describe.checks.names import is_installer_timezone
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.tables.install.derivation import LVM, Installation, derive_installation, list_pinned_names
+from pvegen.tables.install.uplink import build_uplink_sections
 from pvegen.targets import Target
 
 
@@ -86,6 +87,9 @@ def _build_network_section(view: View, node: NodeView, settings: Installation) -
     if pinned := list_pinned_names(node, settings):
         mapping = {nic.mac: nic.name for nic in pinned}
         section["interface-name-pinning"] = {"enabled": True, "mapping": mapping}
+    section |= build_uplink_sections(node, settings)
+    if "bond" in section:
+        del section["filter"]
     return section
 
 

@@ -4,6 +4,7 @@ A target's `answers_from` and `pins_nics_from` are the first installer versions 
 fixed NIC names, or "" if none does. `node.main.keep` means that the description leaves the node's address as it is.
 """
 
+import re
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
@@ -12,7 +13,9 @@ from pvegen.describe.model.lookup import format_table_name
 from pvegen.describe.model.network import Network
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference, VerbatimText
+from pvegen.pve.versions import parse_version
 from pvegen.tables.install.derivation import (
+    BOND_AND_VLAN_SINCE,
     LEAST_DISKS,
     LVM,
     Installation,
@@ -21,10 +24,14 @@ from pvegen.tables.install.derivation import (
     has_install_settings,
     is_installation_described,
     list_named_nics,
+    list_pinned_names,
     locate_install_key,
 )
 from pvegen.tables.install.kinds import SERIAL_PREFIXES, NicName
 from pvegen.tables.install.model import ZFS_OPTIONS, Install
+
+# NetworkInterfacePinningOptions::verify in proxmox-installer-common.
+_RESERVED_NIC_NAME = re.compile(r"(bond|vlan|vmbr)[0-9]+")
 
 
 def check_installer_settings(context: CheckContext) -> None:
@@ -48,6 +55,7 @@ def check_installer_settings(context: CheckContext) -> None:
         _check_install_disks(context, node, settings, node_by_serial)
         _check_zfs_options(context, node, settings)
         _check_nic_names(context, node, settings, macs)
+        _check_iso_version(context, node, settings)
 
 
 def _are_install_keys_valid(context: CheckContext, node: NodeView, *names: str) -> bool:
@@ -162,6 +170,22 @@ def _check_nic_names(context: CheckContext, node: NodeView, settings: Installati
             if value in first_paths:
                 context.report("duplicate_nic_name_or_mac", here, value=value, first=LineReference(first_paths[value]))
             first_paths.setdefault(value, here)
+        if _RESERVED_NIC_NAME.fullmatch(nic.name):
+            problem = "reserved_nic_name" if settings.has_bond_and_vlan else "nic_name_reserved_by_newer_iso"
+            context.report(problem, here, name=nic.name, version=BOND_AND_VLAN_SINCE)
 
     if unnamed := [name for name in list_named_nics(node) if name not in names]:
         context.report("nic_missing_from_nic_names", path, node=node.name, names=unnamed)
+
+
+def _check_iso_version(context: CheckContext, node: NodeView, settings: Installation) -> None:
+    """Check that the ISO installs the target's major version, and accepts the node's answer file."""
+    if not settings.iso_version:
+        return
+    assert context.target is not None
+    release = context.target.release
+    least = (list_pinned_names(node, settings) and release["pins_nics_from"]) or release["answers_from"]
+    version, least_version = parse_version(settings.iso_version), parse_version(least)
+    if version < least_version or version[0] != least_version[0]:
+        path = locate_install_key(context.view, node, "iso_version")
+        context.report("unsuitable_iso_version", path, version=settings.iso_version, least=least)

@@ -7,11 +7,14 @@ from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.document.source import Path
 from pvegen.pve.disks import convert_to_path_tag
+from pvegen.pve.versions import parse_version
 from pvegen.tables.install.kinds import SERIAL_PREFIXES, NicName
 from pvegen.tables.install.model import ZFS_OPTIONS, Install
 
 LVM = ("ext4", "xfs")
 """The file systems that the installer puts on LVM."""
+BOND_AND_VLAN_SINCE = "9.3"
+"""The first ISO whose installer, 9.2.13, sets up a bond and a VLAN. It also reserves their names."""
 _RAID_BY_DISK_COUNT = {1: "raid0", 2: "raid1"}
 # get_min_disks of proxmox-installer-common.
 LEAST_DISKS = {"raid0": 1, "raid1": 2, "raid10": 4, "raidz-1": 3, "raidz-2": 4, "raidz-3": 5}
@@ -46,6 +49,12 @@ class Installation(NamedTuple):
     nic_names: tuple[Any, ...]
     first_boot: str | None
     disk_options: dict[str, Any]
+    iso_version: str | None
+
+    @property
+    def has_bond_and_vlan(self) -> bool:
+        """Whether the ISO is known to accept the sections [network.bond] and [network.vlan]."""
+        return parse_version(self.iso_version or "") >= parse_version(BOND_AND_VLAN_SINCE)
 
 
 def derive_installation(view: View, node: NodeView) -> Installation:
@@ -64,6 +73,7 @@ def derive_installation(view: View, node: NodeView) -> Installation:
         nic_names=values["nic_names"],
         first_boot=values["first_boot"],
         disk_options={name: values[name] for name in ("hdsize", *ZFS_OPTIONS) if values[name] is not None},
+        iso_version=values["iso_version"],
     )
 
 

@@ -81,6 +81,7 @@ DISK = make_regex_value_type(
     error_name="invalid_install_disk",
     properties=DISK_PROPERTIES,
 )
+ISO_VERSION = make_regex_value_type("version, such as 9.3", r"[0-9]{1,2}\.[0-9]{1,2}", error_name="invalid_iso_version")
 NIC_NAME = make_regex_value_type(
     "name=MAC address, such as lan0=52:54:00:12:34:56",
     _NIC_NAME,

@@ -98,6 +98,16 @@ class Install(Table):
         name="copies",
         example="2",
     )
+    iso_version: str | None = declare_toml_key(
+        kinds_install.ISO_VERSION,
+        "The Proxmox VE version of your ISO. From 9.3, the installer sets up `address_vlan` on `vmbr0`, and a bond "
+        "`bond0` that is the port of `vmbr0`. Older ISOs reject such an answer file. The bond needs the MAC address of "
+        "each NIC, in `nics` or `nic_names`. On a node without `mac`, names that differ in one character also do.",
+        applied_to=_ANSWER + "`network.bond` and `network.vlan`",
+        example='"9.3"',
+        default=None,
+        derived="the installer puts the address on one NIC, untagged",
+    )
     nic_names: tuple[kinds_install.NicName, ...] = declare_toml_key(
         ListOf(kinds_install.NIC_NAME),
         "Persistent names for one node's NICs, assigned by MAC address. Every NIC that the description refers to "

@@ -74,3 +74,54 @@ vlan = [{{ parent = "nic0", id = 40, address = "10.0.40.1/24" }}]
 """
 VLAN_ON_UPLINK = {target: _VLAN_ON_UPLINK.format(target=target) for target in ("pve-9", "pve-6", "alt-p10")}
 """{target: a description without `nic` that adds a VLAN to the port of the existing vmbr0}"""
+
+INSTALLED_FILE = """\
+auto lo
+iface lo inet loopback
+
+auto eth0
+iface eth0 inet manual
+
+auto eth1
+iface eth1 inet manual
+
+auto bond0
+iface bond0 inet manual
+\tbond-slaves eth0 eth1
+\tbond-miimon 100
+\tbond-mode 802.3ad
+\tbond-xmit-hash-policy layer2+3
+
+auto vmbr0
+iface vmbr0 inet manual
+\tbridge-ports bond0
+\tbridge-stp off
+\tbridge-fd 0
+\tbridge-vlan-aware yes
+\tbridge-vids 2-4094
+
+auto vmbr0.10
+iface vmbr0.10 inet static
+\taddress 10.0.0.251/24
+\tgateway 10.0.0.1
+
+source /etc/network/interfaces.d/*
+"""
+"""The result of an answer file with a bond and a VLAN (generate_ifupdown2_config in pve-installer 9.2.13)."""
+_INSTALLED = """\
+format = 3
+cluster = { name = "alone", target = "pve-9", domain = "example.org" }
+[[node]]
+name = "pve1"
+address = "10.0.0.251/24"
+gateway = "10.0.0.1"
+address_vlan = 10
+nic = "bond0"
+bond = [{ name = "bond0", nics = ["eth0", "eth1"], mode = "802.3ad" }]
+"""
+INSTALLED = {
+    "as-installed": _INSTALLED,
+    "fewer-vlans": f'{_INSTALLED}vlan_aware = true\nvlans = "10-20"\nmtu = 1400\n',
+    "not-vlan-aware": f"{_INSTALLED}vlan_aware = false\n",
+}
+"""Descriptions for which `pvegen answer` has the installer write that file."""

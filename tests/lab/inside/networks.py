@@ -14,7 +14,7 @@ from sandbox.system_definitions import SYSTEMS
 from scripts.nodes import description
 
 from . import nfs, three_nodes
-from .existing_layouts import LAYOUTS, VLAN_ON_UPLINK
+from .existing_layouts import INSTALLED, LAYOUTS, VLAN_ON_UPLINK
 
 NODES = (
     "pve-9 vlan.with-address bond.for-storage route.with-its-end guest-bridge.manual",
@@ -224,5 +224,5 @@ def list_descriptions() -> list[str]:
     """Returns all descriptions whose scripts the host must build."""
     texts = {text for network in NETWORKS.values() for text in (network.text, network.changed_text)}
     texts |= {Node(parse_spec(text)).description for text in NODES}
-    texts |= {layout.description for layout in LAYOUTS.values()} | set(VLAN_ON_UPLINK.values())
+    texts |= {layout.description for layout in LAYOUTS.values()} | {*VLAN_ON_UPLINK.values(), *INSTALLED.values()}
     return sorted(texts | {three_nodes.describe_cluster(target) for target in TARGETS} | {nfs.TEXT, nfs.MORE})

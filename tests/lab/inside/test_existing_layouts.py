@@ -7,7 +7,8 @@ from sandbox import Sandbox
 from sandbox.systems import load_system
 from scripts import support
 
-from .existing_layouts import LAYOUTS, VLAN_ON_UPLINK
+from .existing_layouts import INSTALLED, INSTALLED_FILE, LAYOUTS, VLAN_ON_UPLINK
+from .trunk import Trunk
 
 pytestmark = [pytest.mark.lab, pytest.mark.vm, pytest.mark.xdist_group("vm")]
 
@@ -22,6 +23,24 @@ def test_check_finds_nothing_to_do(name: str) -> None:
         box.put(support.PLACE, support.build(description)["pve1"], 0o755)
         done = box.run_file(support.PLACE, "check", "--only", "bridge", timeout=500)
         assert done.status == 0, done.stdout + done.stderr + box.run("ip -d link").stdout
+
+
+@pytest.mark.parametrize("name", INSTALLED)
+def test_the_bond_and_the_vlan_of_the_installer_are_taken_over(name: str) -> None:
+    held = [unit for unit in load_system("pve-9").units if unit != "networking"]
+    nics: dict[str, list[str]] = {"eth0": [], "eth1": []}
+    files = {"/etc/network/interfaces": INSTALLED_FILE.encode()}
+    with (
+        Trunk({"lag0": ("802.3ad", ("eth0", "eth1"))}, {10: "10.0.0.1/24"}) as switch,
+        Sandbox("pve-9", "pve1", nics, switch=switch, gateway=None, files=files, held=held, real_network=True) as box,
+    ):
+        box.put(support.PLACE, support.build(INSTALLED[name])["pve1"], 0o755)
+        box.run("ping -c 1 -w 120 10.0.0.1", timeout=200).check()
+        planned = box.run_file(support.PLACE, "check", "--only", "bridge", timeout=900)
+        assert planned.status == (0 if name == "as-installed" else 2), planned.stdout
+        box.run_file(support.PLACE, "apply", "--only", "bridge", "--confirm-within", "300", timeout=900).check()
+        box.run("ping -c 1 -w 120 10.0.0.1", timeout=200).check()
+        box.run_file(support.PLACE, "verify", "--only", "bridge", timeout=900).check()
 
 
 ETCNET_BRIDGE = {

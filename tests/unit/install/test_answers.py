@@ -295,6 +295,14 @@ def test_only_answer_warns_of_a_vlan_that_the_installer_lacks(
     assert format_message("answer", "plain_nic", nodes="pve3") in capsys.readouterr().err
 
 
+def test_answer_names_the_iso_that_a_vlan_needs(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    tagged = '"pve2"\naddress_vlan = 20\ninstall.iso_version = "9.3"\n'
+    (workstation / "cluster.toml").write_text(DESCRIPTION.replace('"pve2"\n', tagged), "utf-8")
+    assert run_answer("--password-hash", "hash") == 0
+    output, warnings = capsys.readouterr()
+    assert "Proxmox VE 9.3 or later" in output and not warnings
+
+
 def test_answer_files_are_readable_only_by_their_owner(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert run_answer("--password-hash", "hash", "-o", "out") == 0
     files = sorted((workstation / "out").glob("*.toml"))
