@@ -18,8 +18,10 @@ def prompt_password(question: str) -> str:
         if sys.stdin.isatty():
             return getpass.getpass(question)
         # PowerShell may prefix piped text with a byte order mark.
-        return sys.stdin.readline().rstrip("\r\n").removeprefix("\ufeff")
+        password = sys.stdin.readline().rstrip("\r\n").removeprefix("\ufeff")
+        password.encode()  # standard input turns invalid bytes into surrogates, which fail here
+        return password
     except KeyboardInterrupt, EOFError:
         raise errors.abort_prompt() from None
-    except UnicodeDecodeError as error:
+    except (UnicodeDecodeError, UnicodeEncodeError) as error:
         raise make_user_error("run", "password_encoding", encoding=error.encoding.upper()) from None

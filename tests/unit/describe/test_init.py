@@ -295,10 +295,12 @@ def test_failed_write_leaves_no_partial_file() -> None:
     assert os.listdir() == []
 
 
+@pytest.mark.parametrize("is_typed", [True, False])
 def test_a_password_in_another_encoding_is_no_bug(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], is_typed: bool
 ) -> None:
     monkeypatch.setattr("getpass.getpass", lambda _: "hüsh".encode("latin-1").decode())
-    monkeypatch.setattr(sys.stdin, "isatty", lambda: True)
+    monkeypatch.setattr(sys.stdin, "readline", lambda: "hüsh".encode("latin-1").decode(errors="surrogateescape"))
+    monkeypatch.setattr(sys.stdin, "isatty", lambda: is_typed)
     assert errors.run_with_error_handling(lambda _: len(prompt_password("Password: ")), []) == 1
     assert has_command_message(capsys.readouterr().err, "run", "password_encoding")
