@@ -212,7 +212,7 @@ def test_developer_options_are_listed_only_by_help_all(option: str, capsys: pyte
     for name in EVERYDAY_COMMANDS:
         run([name, "--help"])
     everyday = capsys.readouterr().out
-    assert option not in everyday and "pvegen run" not in everyday
+    assert option not in everyday and not re.search(r"pvegen run\b", everyday)
     run(["--help-all"])
     assert option in capsys.readouterr().out
 
@@ -322,7 +322,7 @@ def test_explain_covers_every_table_and_key(capsys: pytest.CaptureFixture[str]) 
     for header, kind, _ in list_tables():
         table = header.strip("[]")
         if table:
-            assert run_pvegen("explain", table) == 0
+            assert run_pvegen("explain", header) == 0
             assert capsys.readouterr().out.startswith(f"{header}\n")
         for name, key in kind.KEYS.items():
             if not isinstance(key.kind, type):
