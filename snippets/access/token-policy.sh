@@ -27,10 +27,11 @@ need_allowed_token() {
     token_policy=$1 policy_token_id=${thing#token/}
     new_expiry=$(printf '%s\n' "$thing_differs" | sed -n 's/^--expire //p')
     old_expiry=$(printf '%s\n' "$thing_lacks" | sed -n 's/^-expire=//p')
+    new_privsep=$(printf '%s\n' "$thing_differs" | sed -n 's/^--privsep //p')
     # Without a date, Proxmox VE would reject a new token, or choose a date that nobody knows of.
     if is_new_thing; then new_expiry=${new_expiry:-0}; fi
 
-    if has_policy_part require-privilege-separation && printf '%s\n' "$thing_differs" | grep -q -x -e '--privsep 0'; then
+    if has_policy_part require-privilege-separation && [ "$new_privsep" = 0 ]; then
         need_failed {{ fault("token.needs_privsep", token=v("$policy_token_id")) }} {{ m("token.needs_privsep_do") }}
     fi
     if [ -z "$new_expiry" ]; then return 0; fi
