@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import re
 import tomllib
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from helpers import all_options
@@ -26,6 +28,8 @@ needs_password = false
 expire = 0
 """
 TABLES = all_options.format_tables().replace("max_protected_backups = 10", "max_protected_backups = -1", 1) + USERS
+# Proxmox VE would test the disks of the volume group, which the node lacks.
+TABLES = TABLES.replace("on_volume_remove_discard = true", "on_volume_remove_discard = false")
 PBS = """\
 [[storage]]
 id = "{name}"
@@ -73,10 +77,116 @@ def test_all_options_are_applied_once_changed_and_imported() -> None:
         text = commented_toml.dump_commented_toml(data, notes)
         assert "S0VZ" not in text and text.count("encrypt = true") == 2
         lines = {line.partition(" = ")[0] for line in text.splitlines()}
-        assert {key for options in load_options().values() for key in options} - lines == all_options.UNTESTED, text
+        assert {key for options in load_options().values() for key in options} <= lines, text
         assert data["datacenter"]["consent_text"] == tomllib.loads(TABLES)["datacenter"]["consent_text"]
         nodes.rebuild(text)
         assert_nothing_to_do(nodes, "check", "verify")
+
+
+NEWER = """\
+[datacenter]
+next_id_unique = true
+next_id_enforce = true
+token_policy_max_lifetime = 31536000
+token_policy_default_to_max_lifetime = true
+token_policy_disallow_expiry_extension = true
+[[storage]]
+id = "disks"
+type = "dir"
+path = "/var/tmp"
+content = ["backup", "ct-vol", "vm-vol"]
+[[storage]]
+id = "data"
+type = "lvm"
+vgname = "data"
+shared = true
+disable = true
+saferemove_throughput = "100m"
+[[storage]]
+id = "vmware"
+type = "esxi"
+server = "127.0.0.1"
+username = "root"
+disable = true
+[[backup]]
+id = "quiet"
+storage = "disks"
+time = "02:00"
+keep_last = 3
+notification_mode = "none"
+[[sdn.zone]]
+zone = "red"
+type = "simple"
+dedicated_vrf = true
+[[acl]]
+path = "/nodes/pve1/certificates"
+roles = ["PVEAuditor"]
+tokens = ["root@pam!ci"]
+[[token]]
+user = "root@pam"
+name = "ci"
+"""
+NVME = """\
+[[storage]]
+id = "array"
+type = "nvmeof"
+portals = ["127.0.0.1"]
+subsysnqn = "nqn.2014-08.org.example:disks"
+fast_io_fail_tmo = 30
+disable = true
+"""
+
+
+def format_expiry(days: int) -> str:
+    return f'expire = "{datetime.now(UTC).date() + timedelta(days=days)}"\n'
+
+
+def test_the_values_of_9_3_are_applied_guarded_imported_and_deleted() -> None:
+    head = description("pve-9", 1)
+    with Lab(head + NEWER) as nodes:
+        node = nodes["pve1"]
+
+        def assert_refused(text: str, fault: str) -> None:
+            nodes.rebuild(head + text)
+            before = node.run("cat /etc/pve/*.cfg").stdout
+            run = nodes.call("pve1", "apply")
+            assert run.status == 78 and f"id: {fault}" in str(run), run
+            assert node.run("cat /etc/pve/*.cfg").stdout == before
+
+        node.run("command -v nvme || install /bin/false /usr/local/sbin/nvme").check()
+        assert_refused(NEWER, "token.lifetime")
+        tables = NVME + NEWER + format_expiry(30)
+        nodes.rebuild(head + tables)
+        assert_nothing_to_do(nodes, "apply")
+        nodes.call("pve1", "secret", "storage/vmware", "--password-fd", "0", stdin="word\n").expect(0)
+        nodes.call("pve1", "secret", "token/root@pam!ci", "--token-file", "/root/token").expect(0)
+        assert_nothing_to_do(nodes, "apply", "verify")
+
+        assert_refused(NVME + NEWER + format_expiry(60), "token.extended")
+        assert_refused(tables.replace('server = "127.0.0.1"', 'server = "127.0.0.2"'), "thing.other")
+        # Proxmox VE itself rejects both changes.
+        later = int(datetime.now(UTC).timestamp()) + 60 * 86400
+        assert "does not allow extending" in str(node.run(f"pveum user token modify root@pam ci --expire {later}"))
+        assert "fixed parameter" in str(node.run("pvesm set vmware --server 127.0.0.2"))
+
+        node.run("pvesh create /cluster/sdn/vnets --vnet web --zone red && pvesh set /cluster/sdn").check()
+        node.run("pvesh create /pools --poolid web && pvesh set /pools/web --network vnet/red/web").check()
+        facts = parse_facts("pve1", node.run(PROBE, timeout=120).check().stdout.encode())
+        text = commented_toml.dump_commented_toml(*import_cluster([facts], get_builtin_targets()))
+        assert set(tables.splitlines()) - set(text.splitlines()) == set(), text
+        assert "vnet/red/web" in text and "credential" not in text
+
+        # A deleted key that relaxes the policy is reset. The others stay unless they are unset.
+        reduced = re.sub(r"(?m)^(token_policy_|next_id_|fast_io_).*\n", "", tables)
+        reduced = reduced.replace("[datacenter]\n", '[datacenter]\nunset = ["token_policy_max_lifetime"]\n')
+        nodes.rebuild(head + reduced.replace(NVME.replace("fast_io_fail_tmo = 30\n", ""), ""))
+        nodes.call("pve1", "check", "--plan", "/root/plan")
+        nodes.call("pve1", "apply", "--plan", "/root/plan").expect(0)
+        assert_nothing_to_do(nodes, "check", "verify")
+        options = node.read("/etc/pve/datacenter.cfg")
+        assert "disallow-expiry-extension=1" in options and "unique=1" in options
+        assert "default-to-max-lifetime=1" not in options and "31536000" not in options
+        assert "nvmeof" not in node.read("/etc/pve/storage.cfg")
 
 
 def check_encryption_keys(nodes: Lab, head: str) -> None:

@@ -5,16 +5,21 @@ from __future__ import annotations
 import json
 import random
 import subprocess
+from itertools import product
 from typing import Any
 
 import pytest
+from helpers.workstation import describe_small_cluster
 
 from lab import real
+from pvegen.describe.load import load_description_text
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.pve.acme import DNS_APIS
 from pvegen.pve.ha_rules import Rule, find_conflicts
 from pvegen.tables.acme.model import ALIAS, DOMAIN
 from pvegen.tables.ceph.model import FS_NAME, POOL_NAME
+from pvegen.tables.firewall.kinds import is_usable_rate_limit
+from pvegen.tables.storage.kinds import NVME_PORTAL
 
 pytestmark = [pytest.mark.lab, pytest.mark.real]
 
@@ -103,3 +108,47 @@ def test_every_acme_and_ceph_name_that_builds_is_accepted() -> None:
 def test_every_dns_api_builds() -> None:
     program = "use PVE::ACME::DNSChallenge; sub judge { PVE::ACME::DNSChallenge->properties()->{api}{enum}->@* }"
     assert {"cf", "myapi"} <= set(judge_with_perl(program, [0])) <= DNS_APIS
+
+
+def judge_formats(modules: str, schema: str, values: list[str]) -> list[bool]:
+    """Returns for each value whether it fits a schema, which is given as Perl code."""
+    if real.get_target() != "pve-9":
+        pytest.skip("these limits need Proxmox VE 9.3")
+    uses = "".join(f"use {module};" for module in modules.split())
+    judge = f"sub judge {{ eval {{ PVE::JSONSchema::validate(shift, {schema}); 1 }} || 0 }}"
+    verdicts = list(map(bool, judge_with_perl(uses + judge, values)))
+    assert any(verdicts) and not all(verdicts)
+    return verdicts
+
+
+def test_the_same_log_rate_limits_are_rejected() -> None:
+    counts, bursts = (1, 2, 3, 4, 10000, 10001, 99999), ("", ",burst=0", ",burst=1", ",burst=37", ",burst=38", ",burst=10000", ",burst=10001")  # fmt: skip
+    rates = ["", *(f",rate={count}/{unit}" for count in counts for unit in ("second", "minute", "hour", "day"))]
+    limits = ["".join(parts) for parts in product(("1", "enable=1", "0", "enable=0"), rates, bursts)]
+    verdicts = judge_formats("PVE::Firewall", "$PVE::Firewall::cluster_option_properties->{log_ratelimit}", limits)
+    assert list(map(is_usable_rate_limit, limits)) == verdicts
+
+
+def test_the_same_nvme_portals_are_rejected() -> None:
+    hosts = "10.0.0.9 10.0.0.256 010.0.0.9 0.0.0.0 224.0.0.1 255.255.255.255 169.254.0.1 nas fd00::9 [fd00::9] [::] [fe80::1] [ff02::1] [::ffff:0.0.0.0] [::ffff:10.0.0.9]"
+    portals = [host + port for host in hosts.split() for port in ("", ":0", ":4420", ":65536")]
+    verdicts = judge_formats("PVE::Storage", '{ type => "string", format => "pve-storage-nvme-portal" }', portals)
+    assert [is_valid_for_value_type(NVME_PORTAL, portal) for portal in portals] == verdicts
+
+
+@pytest.mark.parametrize(
+    ("table", "plugin", "key"),
+    [
+        ('[[sdn.zone]]\nzone = "red"\ntype = "simple"\n[[sdn.vnet]]\nvnet = "web"\nzone = "red"', "VnetPlugin", "alias"),
+        ('[[sdn.controller]]\ncontroller = "isispve1"\ntype = "isis"\nnode = "pve1"\nisis-ifaces = ["eth1"]\n'
+         'isis-net = "49.0001.1921.6800.1002.00"', "Controllers::IsisPlugin", "isis-domain"),
+    ],
+)  # fmt: skip
+def test_the_same_characters_are_rejected_in_sdn_names(table: str, plugin: str, key: str) -> None:
+    names = [f"a{chr(code)}b" for code in range(32, 127)]
+    module = f"PVE::Network::SDN::{plugin}"
+    verdicts = judge_formats(f"PVE::Network::SDN {module}", f'{module}->properties()->{{"{key}"}}', names)
+    head = describe_small_cluster(target="pve-9", nodes=["pve1"])
+    for name, is_accepted in zip(names, verdicts, strict=True):
+        found = load_description_text("x", f"{head}{table}\n{key} = {json.dumps(name)}\n").diagnostics
+        assert (not found) == is_accepted, name

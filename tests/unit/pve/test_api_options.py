@@ -62,8 +62,8 @@ def test_every_option_is_a_key_a_secret_or_an_exception(table: str) -> None:
     if types := SCHEMA[table].get("types"):
         supported = {name for kind in list_keys_by_type(table) for name in list_type_options(table, kind)}
         names -= {name for kind in types for name in list_type_options(table, kind)} - supported
-    # The table implies the type. The scripts choose the ID of a sync job, and no type of storage has "authsupported".
-    implied = {"type", *{"realm": ["id"], "storage": ["authsupported"]}.get(table, ())}
+    # The table implies the type, and the scripts choose the ID of a sync job.
+    implied = {"type", "id"} if table == "realm" else {"type"}
     assert [name for name in sorted(names - implied) if not is_covered(table, name, KEYS[table])] == []
 
 
@@ -76,6 +76,27 @@ def test_each_type_accepts_all_its_options(table: str) -> None:
         for kind, keys in keys_by_type.items()
         for name in list_type_options(table, kind)
         if not is_covered(table, name, keys) and not find_api_option(table, f"{kind}:{name}")
+    ]
+    assert missing == []
+
+
+@pytest.mark.parametrize("name", storage.TYPES)
+def test_the_same_storage_options_are_fixed(name: str) -> None:
+    kind = storage.TYPES[name]
+    options = SCHEMA["storage"]["types"][name].split()
+    fixed = {key for key in (*kind.needs, *kind.takes) if f"{storage.to_storage_option_name(key)}!" in options}
+    # The scripts decide on the server of an ESXi storage by the node's version.
+    assert fixed == ({"server"} if name == "esxi" else set(kind.fixed))
+
+
+def test_each_choice_of_an_option_is_a_value_of_its_key() -> None:
+    missing = [
+        f"{table}.{name}={choice}"
+        for table, schema in SCHEMA.items()
+        for name, choices in schema["options"].items()
+        if name != "type" and (key := KEYS[table].get(normalize_option_name(name)))
+        for choice in filter(None, choices.split("|"))
+        if "enum" in getattr(key.kind, "schema", {}) and choice not in key.kind.schema["enum"]
     ]
     assert missing == []
 
