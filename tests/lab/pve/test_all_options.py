@@ -63,12 +63,12 @@ def test_all_options_are_applied_once_changed_and_imported() -> None:
         assert node.run(stamp).stdout == before
 
         # An update keeps the parts that are not described, and Proxmox VE rewrites the other property strings.
-        changed = TABLES.replace("performance_max_workers = 8\n", "").replace("= 2097152", "= 4194304")
+        changed = TABLES.replace("performance_pbs_entries_max = 2097152\n", "").replace("workers = 8", "workers = 4")
         changed = changed.replace("*.tmp", "*.bak").replace("tfa_digits = 8", "tfa_digits = 7")
         changed = changed.replace('"full"', '"dense"').replace("bwlimit_move = 51200", "bwlimit_move = 0", 2)
         nodes.rebuild(head + changed)
         assert_nothing_to_do(nodes, "apply", "check")
-        assert "max-workers=8,pbs-entries-max=4194304" in node.read("/etc/pve/jobs.cfg")
+        assert "max-workers=4,pbs-entries-max=2097152" in node.read("/etc/pve/jobs.cfg")
 
         check_encryption_keys(nodes, head)
 
@@ -180,7 +180,7 @@ def test_the_values_of_9_3_are_applied_guarded_imported_and_deleted() -> None:
         reduced = re.sub(r"(?m)^(token_policy_|next_id_|fast_io_).*\n", "", tables)
         reduced = reduced.replace("[datacenter]\n", '[datacenter]\nunset = ["token_policy_max_lifetime"]\n')
         nodes.rebuild(head + reduced.replace(NVME.replace("fast_io_fail_tmo = 30\n", ""), ""))
-        nodes.call("pve1", "check", "--plan", "/root/plan")
+        nodes.call("pve1", "plan", "/root/plan").expect(2)
         nodes.call("pve1", "apply", "--plan", "/root/plan").expect(0)
         assert_nothing_to_do(nodes, "check", "verify")
         options = node.read("/etc/pve/datacenter.cfg")
