@@ -22,6 +22,11 @@ KEYS = {
 UNSUPPORTED_TYPES = {
     "sdn.zone": {"faucet"}, "sdn.controller": {"faucet"}, "sdn.ipam": {"pve"},
 }  # fmt: skip
+# Two obsolete values, and those whose further options are exceptions in api_options.toml.
+UNSUPPORTED_CHOICES = [
+    "backup.compress=1", "datacenter.console=applet", "node.zfs.raidlevel=draid", "node.zfs.raidlevel=draid2",
+    "node.zfs.raidlevel=draid3", "realm.tfa.type=yubico",
+]  # fmt: skip
 
 
 def list_keys_by_type(table: str) -> dict[str, set[str]]:
@@ -98,7 +103,7 @@ def test_each_choice_of_an_option_is_a_value_of_its_key() -> None:
         for choice in filter(None, choices.split("|"))
         if "enum" in getattr(key.kind, "schema", {}) and choice not in key.kind.schema["enum"]
     ]
-    assert missing == []
+    assert missing == UNSUPPORTED_CHOICES
 
 
 def test_no_exception_is_obsolete() -> None:
