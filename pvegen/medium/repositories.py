@@ -220,18 +220,21 @@ def _select_ceph_release(view: View, target: Target, nodes: Sequence[NodeData]) 
     If no node runs Ceph, the description decides, or else the Ceph repositories that are enabled on the nodes.
     """
     offered: list[str] = target.packages["ceph"]
+    enabled = {name for node in nodes for name in node.ceph_repositories}
+    stated = view.description.packages
+    in_url = re.findall(r"/ceph-([a-z]+)", stated.ceph.at) if stated.ceph else []
+
     running = max(node.state.get_major_version("ceph-base") for node in nodes)
     if running:
+        # A release that is newer than the target's is known by the name of its repository.
+        newer = [name for name in (*in_url, *sorted(enabled)) if name > offered[-1]]
         # The number of a release is the position of its initial in the alphabet: "squid" is 19.
-        matching = [name for name in offered if ord(name[0]) - ord("a") + 1 == running]
+        matching = [name for name in (*offered, *newer) if ord(name[0]) - ord("a") + 1 == running]
         if not matching:
             raise medium_error("no_ceph", number=running, suite=target.packages["suite"], known=", ".join(offered))
         return matching[0]
 
-    enabled = {*node.ceph_repositories for node in nodes}
-    stated = view.description.packages
-    in_url = re.findall(r"/ceph-([a-z]+)", stated.ceph.at) if stated.ceph else []
     for candidates in (in_url, [stated.ceph_release], enabled):
         if matching := [name for name in offered if name in candidates]:
             return matching[-1]
-    return offered[0]
+    return target.packages["ceph_default"] or offered[0]

@@ -27,6 +27,7 @@ UNITS_BY_PURPOSE = {
     "api": ("pvedaemon", "pveproxy"),
     "status": ("pvestatd", "rrdcached"),
     "jobs": ("pvescheduler", "cron", "crond"),
+    "notifications": ("pve-notify-worker",),
     "replication": ("pvesr.timer",),
     "spice": ("spiceproxy",),
     "firewall": ("pve-firewall", "pve-firewall-commit"),

@@ -51,6 +51,7 @@ class Packages(TypedDict):
     components: str
     key: str
     ceph: list[str]
+    ceph_default: str  # the release for nodes that name none; "" stands for the oldest
     ceph_by_key: bool  # whether Ceph has an enterprise and a no-subscription repository
 
 

@@ -47,7 +47,7 @@ SHAPE: dict[str, dict[str, Any]] = {
     },
     "packages": {
         "form": ("", "list", "sources", "rpm"), "suite": TEXT, "security": TEXT, "components": TEXT, "key": TEXT,
-        "ceph": WORDS, "ceph_by_key": BOOLEAN,
+        "ceph": WORDS, "ceph_default": TEXT, "ceph_by_key": BOOLEAN,
     },
     "time": {"timezone_file": BOOLEAN, "services": WORDS, "config": SERVICES, "mask": WORDS},
     "ssh": {"config": TEXT, "unit": TEXT, "environment": BOOLEAN, "root_by_key": TEXT, "signatures": BOOLEAN},

@@ -23,7 +23,8 @@ want_acme_certificate() {
     elif covers_acme_domains; then
         same {{ m("acme.certificate", domains=v("$acme_domains")) }}
         want_web_certificate_served "$1"
-        note_certificate_expiry 21 {{ m("acme.renew_do", unit=v("${renewal_timer%.timer}")) }}
+        note_certificate_expiry "$(get_acme_alert_days "$web_certificate")" \
+            {{ m("acme.renew_do", unit=v("${renewal_timer%.timer}")) }}
         if [ "$call" = verify ] && ! systemctl is-active --quiet "$renewal_timer"; then
             announce {{ m("acme.no_timer", timer=v("$renewal_timer")) }}
         fi

@@ -6,7 +6,7 @@
 # bin/pveupdate in pve-manager, and runs later in the day, so that both may be enabled.
 want_acme_renewal() {
     on_change "$1.timer"
-    # "renew" fails for a certificate that is not due (renew_certificate in PVE::API2::ACME).
+    # Without --force, "renew" fails unless this version finds it due (renew_certificate in PVE::API2::ACME).
     # want_content removes the final x.
     want_content "/etc/systemd/system/$1.service" "[Unit]
 Description=Renew the ACME certificate of Proxmox VE
@@ -16,7 +16,7 @@ ConditionPathExists=$web_certificate
 
 [Service]
 Type=oneshot
-ExecStart=/bin/sh -c 'openssl x509 -noout -checkend 2592000 -in $web_certificate || pvenode acme cert renew'
+ExecStart=/bin/sh -c 'openssl x509 -noout -checkend 2592000 -in $web_certificate || pvenode acme cert renew --force 1'
 x" 644
     want_content "/etc/systemd/system/$1.timer" "[Unit]
 Description=Daily renewal of the ACME certificate of Proxmox VE

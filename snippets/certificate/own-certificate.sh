@@ -91,10 +91,9 @@ warn_of_other_names() {
     announce {{ m("certificate.other_names", names=v("$certificate_names")) }}
 }
 
-# warn_of_acme_domains: warns if this node has ACME domains. Proxmox VE then replaces any custom certificate 30 days
-# before it expires (bin/pveupdate in pve-manager).
+# warn_of_acme_domains: warns if this node has ACME domains. Proxmox VE then replaces the custom certificate.
 warn_of_acme_domains() {
-    if query_file /etc/pve/local/config | grep -q -E -e '^(acmedomain[0-9]+:|acme:.*domains=)'; then
+    if has_acme_domains; then
         announce {{ m("certificate.acme_domains") }}
     fi
 }

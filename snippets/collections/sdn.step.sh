@@ -1,5 +1,8 @@
 step_sdn() {
 {% include 'steps/collection/things.sh' %}
+{% for some in vnets | rows %}
+    need_no_moving_permissions {{ some }}
+{% endfor %}
 }
 
 # The objects and options whose pending changes are activated. Other changes are drafts.

@@ -12,6 +12,7 @@ step_health() {
 {% endif %}
     expect_working_ceph
     expect_working_ha
+    expect_notification_delivery
     report_failed_guests
     check_backup_results
     check_replication_results

@@ -68,6 +68,7 @@ step_bridge() {
 {% endif %}
 {% if nameservers %}
     # Without resolvconf, these DNS servers are written to /etc/resolv.conf, unless it already begins with them.
+    # After a change, restarts Postfix if it is running.
     # The search domains follow. If they are empty, the file keeps its own, or else gets the last argument.
     want_resolv_conf_without_resolvconf {{ nameservers | join(" ") | string }} {{ search | string }} {{ domain }}
 {% endif %}

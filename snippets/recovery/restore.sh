@@ -50,6 +50,10 @@ explain_restore() {
         say "Keep the copy: it also has the keys of encrypted OSDs, which are not restored. If all Ceph monitors are lost," \
             'get them with: sh dead_cluster.sh unpack COPY FOLDER'
 {% endif %}
+    if has_same_cluster_id && has_other_ca; then
+        say "The cluster's CA was replaced after this copy. The old CA and its key return, and are trusted again." \
+            'To replace them again, run after the restore: pvecm ca rotate'
+    fi
     present_keys=$(read_authorized_keys 2>/dev/null <"$root_keys" | cut -d ' ' -f 1 | tr '\n' ' ')
     print_copied_file priv/authorized_keys | read_authorized_keys | while read -r fingerprint _ _ _ _ comment; do
         is_among "$fingerprint" "$present_keys" || say "This key can log in as root again: $fingerprint $comment"

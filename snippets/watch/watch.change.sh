@@ -106,6 +106,8 @@ mail_root() {
         watch_error=$(printf '%s\n' "$watch_mail" | timeout -k 5 20 sendmail -i root 2>&1 7>&-); then
         # A stopped postfix also accepts the mail, and queues it until it starts.
         watch_unsent='' watch_error=$(timeout 20 mailq 2>&1 7>&- | grep -F 'Mail system is down')
+        # Mail to root also waits while the notification worker is down.
+        if [ -z "$watch_error" ] && is_notify_worker_down; then watch_error={{ m("watch.notify_worker_down") }}; fi
     fi
     if [ -n "$watch_unsent$watch_error" ]; then
         watch_error=$(printf '%s\n' "${watch_error:--}" | tail -n 1)

@@ -1,4 +1,4 @@
-# --- The mail queue. Every alert passes through it, so no mail can report that it is stuck.
+# --- Postfix's queue. The node's own mail cannot report that it is stuck.
 
 # expect_mail_delivery: reports mail that Postfix has not delivered for four hours, which outlasts greylisting. Without
 # a relay host that is only a warning: the site may not rely on mail.

@@ -23,14 +23,17 @@ describe_begin_watch() {
 }
 
 # expect_lasting_certificates: makes a scheduled check detect a web interface certificate that expires soon. Proxmox VE
-# renews its own 14 days before expiry (bin/pveupdate in pve-manager), and an ACME certificate 30 days before.
+# renews its own 14 days before expiry (bin/pveupdate in pve-manager).
 expect_lasting_certificates() {
     if [ -z "${watching:-}" ] || [ "$phase" = need ]; then return 0; fi
     actual=''
     for certificate in /etc/pve/local/pve*-ssl.pem; do
         if [ ! -e "$certificate" ]; then continue; fi
         watch_days=10 watch_do={{ m("watch.certificate_do") }}
-        if [ "${certificate##*/}" != pve-ssl.pem ]; then watch_days=21 watch_do={{ m("watch.own_certificate_do") }}; fi
+        if [ "${certificate##*/}" != pve-ssl.pem ]; then
+            watch_days=21 watch_do={{ m("watch.own_certificate_do") }}
+            if has_acme_domains; then watch_days=$(get_acme_alert_days "$certificate"); fi
+        fi
         expect {{ check("watch.certificate", path=v("$certificate"), days=v("$watch_days")) }} 0 "$watch_do" \
             openssl x509 -noout -in "$certificate" -checkend "$((watch_days * 86400))"
     done

@@ -22,4 +22,5 @@ ADDED_FACTS: dict[tuple[str, str], Any] = {
     ("ssh", "signatures"): False,
     ("pve", "tested"): "",
     ("pve", "support_ends"): "",
+    ("packages", "ceph_default"): "",
 }

@@ -382,7 +382,7 @@ _NOT_DOT_OR_DOT_DOT = r"(?!\.{1,2}(?:/|$))"
 _MIRROR = f"(?:{_HTTP_SERVER}|file://)(?:/{_NOT_DOT_OR_DOT_DOT}[A-Za-z0-9_.:+~-]+)*/?"
 _COMPONENT = "[a-z][a-z0-9-]*"
 CEPH_RELEASE = make_regex_value_type(
-    "Ceph release, such as squid", "[a-z]{3,20}", error_name="invalid_apt_repository", max_length=20
+    "Ceph release, such as tentacle", "[a-z]{3,20}", error_name="invalid_apt_repository", max_length=20
 )
 
 

@@ -10,10 +10,11 @@ from pvegen.document.source import Path
 
 # The zone types whose VNets need a tag (vnet_update_hook of each plugin).
 _TAGGED = ("vlan", "vxlan", "evpn")
+_VNET_PATH = re.compile(r"/sdn/zones/(?P<zone>[^/]+)/(?P<vnet>[^/]+)(?P<tag>.*)")
 
 
 def check_sdn(context: CheckContext) -> None:
-    """Check all zones, VNets and subnets."""
+    """Check all zones, VNets and subnets, and the permissions on VNets."""
     sdn = context.description.sdn
     for number, zone in enumerate(sdn.zone):
         if zone.dhcp and (nodes := _list_nodes_with_default_dnsmasq(context, zone)):
@@ -25,6 +26,13 @@ def check_sdn(context: CheckContext) -> None:
         here: Path = ("sdn", "vnet", number)
         if vnet.zone in zone_types and context.is_valid(here, (*here, "zone"), (*here, "tag")):
             _check_vnet_tag(context, here, vnet, zone_types[vnet.zone])
+
+    for number, acl in enumerate(context.description.acl):
+        here = ("acl", number, "path")
+        match = context.is_valid(here) and _VNET_PATH.fullmatch(acl.path)
+        if match and (vnet := vnets.get(match["vnet"])) and vnet.zone and vnet.zone != match["zone"]:
+            path = f"/sdn/zones/{vnet.zone}/{vnet.vnet}{match['tag']}"
+            context.report("permission_in_other_zone", here, vnet=vnet.vnet, zone=vnet.zone, correct=path)
 
     for number, subnet in enumerate(sdn.subnet):
         here = ("sdn", "subnet", number)

@@ -48,6 +48,8 @@ def plan_cluster_object_steps(view: View, target: Target, node: NodeView) -> Ite
                 values["placements"] = list(list_placements(view))
             if name == "mapping":
                 values["directories"] = list(_list_mapped_directories(view, node))
+            if name == "sdn":
+                values["vnets"] = [f"{vnet.zone}/{vnet.vnet}" for vnet in view.description.sdn.vnet]
             yield Step(name=name, snippet=name, values=values)
             if name == "sdn":
                 yield Step(name="sdn-running", snippet="sdn_running", values={"maker": view.nodes[0].name})

@@ -8,7 +8,7 @@ import pytest
 
 from scripts import support
 from scripts.nodes import Nodes, describe_nodes, describe_plain_nodes
-from scripts.plan_support import make_plan, parse_changes
+from scripts.plan_support import apply_plan, make_plan, parse_changes
 
 pytestmark = pytest.mark.sandbox
 
@@ -61,6 +61,30 @@ def test_sdn_is_activated_beside_the_installers_bridge_but_not_beside_an_invalid
         assert "\nmark interrupts pvesh set /cluster/sdn\n" in box.read("/root/plan")
         nodes.apply("pve1", "--plan", "/root/plan", "--from", "sdn").expect(0)
         assert '"mail"' in box.read("/etc/pve/sdn/.running-config")
+
+
+def test_a_deleted_permission_does_not_move_with_its_vnet_and_a_dedicated_vrf_stays() -> None:
+    def describe(zone: str, tables: str = "") -> str:
+        zones = "".join(f'[[sdn.zone]]\nzone = "{name}"\ntype = "simple"\n' for name in ("dmz", "office"))
+        vnet = f'[[sdn.vnet]]\nvnet = "web"\nzone = "{zone}"\n[[group]]\nname = "staff"\n'
+        return describe_plain_nodes("pve-9", 1, tables=zones + tables + vnet)
+
+    permission = '[[acl]]\npath = "/sdn/zones/office/web"\nroles = ["PVEAuditor"]\ngroups = ["staff"]\n'
+    with Nodes(describe("office", permission), system="pve-9:iso-lvm") as nodes:
+        box = nodes["pve1"]
+        box.setting("pve-version", "9.3.1/0123456789abcdef")
+        nodes.apply("pve1", "--from", "access").expect(0)
+        zones = box.read("/etc/pve/sdn/zones.cfg").replace("office\n", "office\n\tct-zone 2\n\tdedicated-vrf 1\n")
+        box.run("cat >/etc/pve/sdn/zones.cfg && pvesh set /cluster/sdn", stdin=zones).check()
+
+        nodes.rebuild(describe("dmz", "mtu = 1400\n"))
+        faults = nodes.apply("pve1", "--from", "access").expect(78).failure_ids
+        assert faults == ["sdn.moving_permission|path=/sdn/zones/office/web"]
+        assert "zone office" in box.read("/etc/pve/sdn/vnets.cfg")
+        make_plan(box, "--from", "access", path="/root/pve1.sh")
+        apply_plan(box, "--from", "access", path="/root/pve1.sh").expect(0)
+        assert "/sdn/zones/" not in box.read("/etc/pve/user.cfg") and "zone dmz" in box.read("/etc/pve/sdn/vnets.cfg")
+        assert {"\tmtu 1400", "\tdedicated-vrf 1"} <= set(box.read("/etc/pve/sdn/zones.cfg").splitlines())
 
 
 @pytest.mark.weekly

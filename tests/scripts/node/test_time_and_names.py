@@ -132,6 +132,25 @@ def test_dns_servers_are_written_and_rolled_back_unless_the_file_is_generated(bo
     box.put(RESOLVER, FILES[RESOLVER])
 
 
+def test_a_running_postfix_gets_new_and_restored_dns_servers(box: Sandbox) -> None:
+    unit, copy = "/usr/lib/systemd/system/postfix.service", "/var/spool/postfix/etc/resolv.conf"
+    start = f"ExecStart=/usr/bin/install -D {RESOLVER} {copy}"
+    box.put(unit, f"[Service]\nType=oneshot\nRemainAfterExit=yes\n{start}\nExecReload=/bin/true\n")
+    box.run("systemctl daemon-reload && systemctl start postfix").check()
+    box.switch.serve_dns("10.0.0.54")
+    describe(box, format_table("[network]", nameservers=["10.0.0.54"]))
+    apply_by_plan(box, "resolver")
+    assert "10.0.0.54" in box.read(copy)
+    support.run(box, "rollback", "--only", "resolver").expect(0)
+    assert box.read(copy) == FILES[RESOLVER]
+
+    box.run("systemctl stop postfix").check()
+    apply_by_plan(box, "resolver")
+    support.run(box, "rollback", "--only", "resolver").expect(0)
+    assert box.run("systemctl is-active postfix").status != 0
+    box.remove(unit)
+
+
 @pytest.mark.parametrize("names", ["hosts", "dns"])
 def test_a_further_host_resolves_until_it_is_deleted(box: Sandbox, names: str) -> None:
     cluster = f'names = "{names}"\n'

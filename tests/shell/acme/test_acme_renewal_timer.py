@@ -10,6 +10,7 @@ VALID_CERTIFICATE = """
     same() { :; }
     want_web_certificate_served() { :; }
     note_certificate_expiry() { :; }
+    get_acme_alert_days() { :; }
     announce() { echo "$1"; }
 """
 

@@ -61,6 +61,7 @@ def test_resolv_conf_gets_the_servers_and_keeps_its_other_lines(
     commands = f"""{read_chapters("resolv-conf").replace("/etc/resolv.conf", str(file))}
 phase=want
 print_resolver_generator() {{ :; }}
+look_at_unit() {{ unit_active=inactive; }}
 want_content() {{ printf %s "${{2%x}}" >"$1" && echo written; }}
 same() {{ echo same; }}
 for run in 1 2; do want_resolv_conf '10.0.0.53 fd00::53' '{search}' example.org; done"""

@@ -352,6 +352,18 @@ def test_a_renewed_ca_certificate_with_the_same_key_is_the_same_installation(sin
     assert single.run("restore", DATE)[0] == 0
 
 
+def test_a_copy_from_before_a_ca_rotation_is_restored_with_a_warning(single: MockNode) -> None:
+    add_local_copy(single, more={"cluster-id": b"abcdefghijklmnopqrst\n"})
+    single.write("etc/pve/nodes/pve1/qemu-server/200.conf", "name: mail\n")
+    single.write("etc/pve/pve-root-ca.pem", "the rotated CA\n")
+    assert "pvecm ca rotate" in refuse_restore(single)
+    single.write("etc/pve/cluster-id", "zyxwvutsrqponmlkjihg\n")
+    assert "qemu-server/200.conf" in refuse_restore(single)
+    single.write("etc/pve/cluster-id", "abcdefghijklmnopqrst\n")
+    status, output = single.run("restore", DATE)
+    assert status == 0 and "pvecm ca rotate" in output, output
+
+
 def test_a_firewall_trial_is_left_out_and_other_records_return(single: MockNode) -> None:
     records = {"pvegen-firewall/": b"", "pvegen-firewall/pending": b"", "pvegen-described": b"user/anna@pve\n"}
     copy = add_local_copy(single, more=records)

@@ -20,6 +20,7 @@ DEBIAN = {
     "http://10.0.0.9/fixes buster/updates main": "security buster older",
     "http://10.0.0.9/pve bookworm pve-no-subscription": "proxmox bookworm older",
     "http://10.0.0.9/ceph-squid trixie enterprise": "ceph trixie same",
+    "file:///media/ceph-umbrella/2027-01-01 trixie enterprise": "ceph trixie same",
     "file:///media/ceph-squid/2026-12-01 trixie enterprise": "ceph trixie same",
     "http://ceph-mirror trixie main": "trixie same",
     "https://vendor.example.org/debian stable main": "",

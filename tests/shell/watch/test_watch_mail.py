@@ -18,3 +18,13 @@ STOPPED_POSTFIX = """
 def test_another_node_is_asked_only_if_there_is_a_mail(subject: str, expected: list[str]) -> None:
     commands = f"mail_root '{subject}' text </dev/null"
     assert run_runtime(read_chapters("watch") + STOPPED_POSTFIX + commands).splitlines() == expected
+
+
+@pytest.mark.parametrize(("is_down", "expected"), [("true", ["sent"]), ("false", [])])
+def test_another_node_sends_the_mail_while_the_notification_worker_is_down(is_down: str, expected: list[str]) -> None:
+    commands = f"""
+        timeout() {{ cat >/dev/null; }}
+        is_notify_worker_down() {{ {is_down}; }}
+        mail_root Drift text </dev/null"""
+    output = run_runtime(read_chapters("watch") + STOPPED_POSTFIX + commands)
+    assert output.splitlines() == [*expected, "mail=", "error="]

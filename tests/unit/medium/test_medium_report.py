@@ -92,7 +92,7 @@ def test_a_report_chooses_no_host_path_or_further_option(tmp_path: Path) -> None
         parse_package_data("", hostile, "", "small").state == parse_package_data("", format_data(), "", "small").state
     )
     assert select(tmp_path, hostile, **OPTIONS) == {
-        "ceph-squid": "http://mirror/debian/ceph-squid no-subscription",
+        "ceph-tentacle": "http://mirror/debian/ceph-tentacle no-subscription",
         "proxmox": "http://mirror/debian/pve pve-no-subscription",
         "security": "http://mirror/debian-security main non-free-firmware contrib",
         "system": "http://mirror/debian main non-free-firmware contrib",
@@ -105,10 +105,13 @@ def test_a_report_chooses_no_host_path_or_further_option(tmp_path: Path) -> None
         ("pve-8", format_data(), []),
         ("pve-8", format_data("ceph quincy"), ["ceph-quincy"]),
         ("pve-8", format_data("ceph quincy", ceph="18.2.4-pve3"), ["ceph-reef"]),
-        ("pve-9", format_data("ceph quincy"), ["ceph-squid"]),
+        ("pve-9", format_data("ceph quincy"), ["ceph-tentacle"]),
+        ("pve-9", format_data("ceph squid"), ["ceph-squid"]),
         ("pve-9", format_data(ceph="20.2.0"), ["ceph-tentacle"]),
+        ("pve-9", format_data(ceph="21.2.0"), ["ceph-umbrella"]),
+        ("pve-9", format_data("ceph squid", "ceph vampire", ceph="22.2.0"), ["ceph-vampire"]),
     ],
-    ids=range(5),
+    ids=range(8),
 )
 def test_the_ceph_release_is_that_of_the_nodes(tmp_path: Path, target: str, data: bytes, expected: list[str]) -> None:
     assert [name for name in select(tmp_path, data, target, **OPTIONS) if "ceph" in name] == expected
@@ -133,6 +136,7 @@ def test_a_described_http_mirror_needs_no_option_and_an_option_overrides_it(tmp_
         ("other_release", "pve-9", format_report(pve1=format_data(manager="7.4")), ARGUMENTS, 1),
         ("no_ceph", "pve-9", format_report(pve1=format_data(manager="8.4", ceph="18.2")), ARGUMENTS, 1),
         ("invalid_url", "pve-9", b"", ["--proxmox", "https://user:SECRET@mirror.invalid/pve"], 2),
+        ("no_ceph", "pve-9", format_report(pve1=format_data("ceph reef", ceph="18.2")), ARGUMENTS, 1),
         ("invalid_url", "pve-9", b"", ["--proxmox", "enterprise"], 2),
         ("invalid_url", "pve-9", b"", ["--repository", "vendor"], 2),
         ("invalid_mount", "pve-9", b"", ["--mount", "/my usb"], 2),

@@ -76,7 +76,7 @@ def main(words: list[str]) -> None:
         case ["acme", "cert", "order"]:
             _order_certificate(is_forced="force" in found)
         case ["acme", "cert", "renew"]:
-            _renew_certificate()
+            _renew_certificate(is_forced="force" in found)
         case _:
             die(f"ERROR: unknown command\n{USAGE}\n")
 
@@ -105,13 +105,13 @@ def _set_plugin_data(name: str, data: bytes) -> None:
     command.store(PLUGINS, re.sub(section, lambda found: found[1] + line, command.content(PLUGINS)))
 
 
-def _renew_certificate() -> None:
+def _renew_certificate(*, is_forced: bool) -> None:
     """renew_certificate."""
     path = command.PVE / "local/pveproxy-ssl.pem"
     if not path.exists():
         die("No current (custom) certificate found, please order a new certificate!\n")
     is_valid = ["openssl", "x509", "-noout", "-checkend", str(30 * 86400), "-in", str(path)]
-    if subprocess.run(is_valid, check=False, capture_output=True).returncode == 0:
+    if not is_forced and subprocess.run(is_valid, check=False, capture_output=True).returncode == 0:
         die("400 Parameter verification failed.\nforce: Certificate does not expire within the next 30 days\n")
     _order_certificate(is_forced=True)
 

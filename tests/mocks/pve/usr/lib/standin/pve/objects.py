@@ -141,6 +141,19 @@ def _decode_sdn_object(values: Values) -> dict[str, Any]:
     return decoded
 
 
+def _move_vnet_permissions(vnets: dict[str, Any]) -> None:
+    """Moves the permissions of VNets that change their zone (migrate_sdn_resource_access in PVE::AccessControl)."""
+    active = json.loads(command.content("sdn/.running-config") or "{}").get("vnets", {}).get("ids", {})
+    for name in active.keys() & vnets.keys():
+        old, new = (f"/sdn/zones/{side[name]['zone']}/{name}" for side in (active, vnets))
+        users = command.content("user.cfg")
+        if old == new or not re.search(f":{old}[:/]", users):
+            continue
+        if re.search(f":{new}[:/]", users):
+            die(f"ACL migration failed: Destination '{new}' already has permissions configured\n")
+        command.store("user.cfg", re.sub(f":{old}(?=[:/])", f":{new}", users))
+
+
 def reload(_: str, words: list[str]) -> None:
     """Runs `pvesh set /cluster/sdn` (PVE::API2::Network::SDN, reload).
 
@@ -150,6 +163,8 @@ def reload(_: str, words: list[str]) -> None:
     for kind in ("controllers", "zones", "vnets", "subnets"):
         objects = _read({"file": f"sdn/{kind}.cfg", "name": "id"})
         running[kind] = {"ids": {name: _decode_sdn_object(values) for name, values in objects}}
+    if version(setting("pve-version", "8.4.1")) >= (9, 3):
+        _move_vnet_permissions(running["vnets"]["ids"])
     command.store("sdn/.running-config", json.dumps(running, separators=(",", ":")))
     for name, known in _members().items():
         words = ["pvesh", "set", f"/nodes/{name}/network"]
