@@ -193,6 +193,7 @@ def test_every_inferred_fact_names_the_check_that_verifies_it(name: str, views: 
 
 # These facts affect only validation errors, warnings and the installer's answer file.
 FACTS_WITHOUT_SCRIPT_EFFECT = {
+    "packages.ceph_default",  # for pvegen medium
     "corosync.links", "network.vlan_aware", "network.bond", "network.any_nic", "pve.newest", "pvecm.priority", "pvecm.api",
     # `pvegen targets` and `import` print these.
     "pve.tested", "pve.support_ends",

@@ -79,7 +79,7 @@ def test_a_deleted_permission_does_not_move_with_its_vnet_and_a_dedicated_vrf_st
 
         nodes.rebuild(describe("dmz", "mtu = 1400\n"))
         faults = nodes.apply("pve1", "--from", "access").expect(78).failure_ids
-        assert faults == ["sdn.moving_permission|path=/sdn/zones/office/web"]
+        assert faults == ["sdn.moving_permission|path=/sdn/zones/office/web", "need.revocation"]
         assert "zone office" in box.read("/etc/pve/sdn/vnets.cfg")
         make_plan(box, "--from", "access", path="/root/pve1.sh")
         apply_plan(box, "--from", "access", path="/root/pve1.sh").expect(0)

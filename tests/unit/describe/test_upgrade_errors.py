@@ -31,6 +31,9 @@ web = { allow = ["203.0.113.0/24"], deny = ["127.0.0.0/8"] }
 packages = { install = ["dnsmasq"] }
 values = { greeting = "This is {{ node.name }}" }
 sdn.zone = [{ zone = "lab", type = "simple", dhcp = "dnsmasq", ipam = "pve" }]
+sdn.vnet = [{ vnet = "web", zone = "lab" }]
+acl = [{ path = "/sdn/zones/old/web", roles = ["PVESDNUser"], users = ["root@pam"] }]
+service = [{ name = "pve-notify-worker" }, { name = "pvestatd", state = "stopped" }]
 notifications.matcher = [{ name = "failures", match_severity = ["error", "warning"], target = ["mail-to-root"] }]
 step = [{ name = "setup", script = "step.sh" }]
 storage = [
