@@ -684,14 +684,26 @@ refuse_other_copy() {
 }
 
 # refuse_other_installation NAME: refuses if guests would be lost that belong to another installation than the copy.
-# Each installation creates its own CA (gen_pveca_cert in PVE::Cluster::Setup). A renewed certificate keeps its key.
+# Each installation creates its own CA (gen_pveca_cert in PVE::Cluster::Setup), which "pvecm ca rotate" can replace.
 refuse_other_installation() {
     own_guests=$(list_guest_configs "$here")
-    [ -n "$own_guests" ] && [ -e /etc/pve/pve-root-ca.pem ] || return 0
-    [ "$(identify_ca "$(cat /etc/pve/pve-root-ca.pem)")" = "$(identify_ca "$(print_copied_file pve-root-ca.pem)")" ] ||
-        refuse "this installation has guests, and the copy $1 is from another one." \
-            'If this is the right machine, move these files to /root, and move them back after the restore:' \
-            "$own_guests"
+    [ -n "$own_guests" ] && has_other_ca && ! has_same_cluster_id || return 0
+    refuse "this installation has guests, and the copy $1 is from another one, or from before its CA was replaced." \
+        "A restore brings back the copy's CA and its key. If that was replaced, run afterwards: pvecm ca rotate" \
+        'If this is the right machine, move these files to /root, and move them back after the restore:' \
+        "$own_guests"
+}
+
+# has_other_ca: returns whether this node has a CA, and the copy another one. A renewed certificate keeps its key.
+has_other_ca() {
+    [ -e /etc/pve/pve-root-ca.pem ] &&
+        [ "$(identify_ca "$(cat /etc/pve/pve-root-ca.pem)")" != "$(identify_ca "$(print_copied_file pve-root-ca.pem)")" ]
+}
+
+# has_same_cluster_id: returns whether this node and the copy have the same ID. From Proxmox VE 9.3 on, pmxcfs creates
+# one for each cluster and each standalone node (cluster-id.c).
+has_same_cluster_id() {
+    [ -s /etc/pve/cluster-id ] && [ "$(cat /etc/pve/cluster-id)" = "$(print_copied_file cluster-id)" ]
 }
 
 # identify_ca CERTIFICATE: prints its public key, or the whole text if openssl cannot read it.
@@ -751,6 +763,10 @@ explain_restore() {
         "The current files are moved to $before." \
         'If this machine replaces another one, never boot that one on this network again.'
     [ -e "$copy/corosync.conf" ] || say "This copy is from before the cluster: $here becomes a single node again."
+    if has_same_cluster_id && has_other_ca; then
+        say "The cluster's CA was replaced after this copy. The old CA and its key return, and are trusted again." \
+            'To replace them again, run after the restore: pvecm ca rotate'
+    fi
     present_keys=$(read_authorized_keys 2>/dev/null <"$root_keys" | cut -d ' ' -f 1 | tr '\n' ' ')
     print_copied_file priv/authorized_keys | read_authorized_keys | while read -r fingerprint _ _ _ _ comment; do
         is_among "$fingerprint" "$present_keys" || say "This key can log in as root again: $fingerprint $comment"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='94b205dd579929b3ebc2f465eaafe754fb028c89fdc3668dbe40be0cca96f3ad'
+digest='847b6af37369af2ee633b61de4d11ac9c81a90c7e62969f5b651f6ef59f4b6cb'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -409,6 +409,7 @@ step_health() {
     expect_address_at_boot 10.0.0.251 etcnet # reports a static address that nothing sets at boot
     expect_working_ceph # fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_notification_delivery # reports a worker that does not send
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     # check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a
     # backup
@@ -462,6 +463,8 @@ exclusive_rules=''
 #   jumbo-frames                  Jumbo frames between the members
 #   membership           changes  Cluster membership
 #   network-path                  Why another node does not respond although it is up
+#   notification-queue            From Proxmox VE 9.3 on, notifications and mail to root only go into a queue, from
+#                                 which pve-notify-worker sends them ($send_notification in PVE::Notify)
 #   objects                       Cluster objects
 #   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
 #   peers                         What verify learns from the other members, with one root login to each
@@ -4183,6 +4186,44 @@ is_api_port_rejected() {
 }
 
 # ---------------------------------------------------------------------------
+# From Proxmox VE 9.3 on, notifications and mail to root only go into a queue, from which pve-notify-worker sends them
+# ($send_notification in PVE::Notify). No alert can therefore report that this service is down.
+# CHAPTER notification-queue 4210d1737c737f100dcf967f144db2d7316bab5cea5796b6e9dc7bfa081da8e0
+
+notification_queue=/var/lib/pve-manager/notifications/queue
+
+# expect_notification_delivery: reports a worker that does not send. The step "manager" starts and tests an enabled one.
+expect_notification_delivery() {
+    if ! is_applying && ! is_verifying; then return 0; fi
+    if [ ! -d "$notification_queue" ]; then return 0; fi
+    if is_notify_worker_down && { [ "$unit_file" = disabled ] || [ "$unit_load" = masked ]; }; then
+        fail_or_warn health --fault 'health.notify_worker' 'pve-notify-worker is disabled or masked, so this node sends no notifications' '' 'Run: systemctl unmask pve-notify-worker; systemctl enable --now pve-notify-worker'
+        return 0
+    fi
+    stuck_notification=$(find_stuck_notification)
+    if [ -n "$stuck_notification" ]; then
+        fail_or_warn health --fault 'health.notifications' 'a notification has been queued for over an hour, so alerts may not arrive' "$stuck_notification" 'See: journalctl -u pve-notify-worker. Then run: systemctl restart pve-notify-worker'
+    fi
+}
+
+# is_notify_worker_down: returns whether the node has the worker, and it is not running.
+is_notify_worker_down() {
+    [ -d "$notification_queue" ] || return 1
+    look_at_unit pve-notify-worker
+    case $unit_load:$unit_active in not-found:* | *: | *:active) return 1 ;; esac
+}
+
+# find_stuck_notification: prints a file that has been queued for over an hour. The worker ignores other suffixes than
+# ".attempt-N", such as ".broken" (QueueConsumer in proxmox-notify).
+find_stuck_notification() {
+    for queued_file in "$notification_queue"/notification-*; do
+        case ${queued_file##*/} in *.*.*) continue ;; *.attempt-*) ;; *.*) continue ;; esac
+        # The worker may remove the file at any time.
+        if [ -e "$queued_file" ] && find "$queued_file" -mmin +60 2>/dev/null | grep -e .; then return 0; fi
+    done
+}
+
+# ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
 # CHAPTER objects b4531589a5142d7ab2737e1a7ba141eb060dc58adeed5752b8902d1fd2316ea4
 
@@ -6346,7 +6387,7 @@ record_san_paths() {
 # also activates any pending interfaces.new, and does not report its result.
 # $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
 # $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
-# CHAPTER sdn 0ab532d24c24f416f57e8e40f0412201f576662f39e72ae3ba949fc4bde5c254
+# CHAPTER sdn e4ea05e08a2d6c4fae61ad7f0dc1034bee944f1c7731e098def28431ccde4e71
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
@@ -6445,10 +6486,22 @@ is_sdn_active() {
             $(print_sdn_content_test)
         }
         for name in \$(sed -n 's/^auto //p' \$sdn); do [ -e /sys/class/net/\$name ] || exit 1; done
-        for zone in \$(find /etc/dnsmasq.d -mindepth 1 -type d 2>/dev/null); do
-            ! grep -q -s -e '^dhcp-range' \$zone/*.conf || systemctl is-active dnsmasq@\${zone##*/} || exit 1
+        for entry in $(list_dhcp_zones); do
+            zone=\${entry%@*} host=\$(uname -n)
+            case \$entry in *@ | *@\${host%%.*}) ;; *) continue ;; esac
+            ! grep -q -s -e '^dhcp-range' /etc/dnsmasq.d/\$zone/*.conf || systemctl is-active dnsmasq@\$zone || exit 1
         done")
     [ -z "$sdn_lacks" ]
+}
+
+# list_dhcp_zones: prints ZONE@NODE for the active zones with DHCP, on one line. NODE is empty for all nodes. Only their
+# folders in /etc/dnsmasq.d are current: regenerate_config in PVE::Network::SDN::Dhcp leaves the others behind.
+list_dhcp_zones() {
+    read_json /etc/pve/sdn/.running-config | awk '
+        split($1, path, "/") < 5 || path[2] != "zones" || path[4] path[6] ~ /[^A-Za-z0-9-]/ { next }
+        path[5] == "dhcp" { has_dhcp[path[4]] = 1 }
+        path[5] == "nodes" { entries[path[4]] = entries[path[4]] path[4] "@" path[6] " " }
+        END { for (zone in has_dhcp) printf "%s", (zone in entries ? entries[zone] : zone "@ ") }'
 }
 
 # print_sdn_content_test: prints commands that exit with 1 unless the file $sdn is current despite its older version.
@@ -8476,7 +8529,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet e312d814d114d075c5d0d81bcbc40eec4081fadddb674b4231986e00bd5b2d4f
+# RUNTIME 0.17.0 etcnet b92c3740a149527e0ea3ebf38b9f220ee383861baa3a0e7dff0c200d8400c07c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13926,7 +13979,8 @@ list_unit_undos() {
         # Only the state before our first change matters.
         !(unit in enabled) { enabled[unit] = $2; active[unit] = $3 }
         $4 != step { next }
-        verb == "tell" && active[unit] == "active" { undo("reload-or-try-restart") }
+        # Postfix reads a restored /etc/resolv.conf only when it starts.
+        verb == "tell" && active[unit] == "active" { undo(unit == "postfix" ? "try-restart" : "reload-or-try-restart") }
         verb ~ /^(start|tell)$/ && active[unit] !~ /^(active|reloading)$/ { undo("stop") }
         verb == "stop" && active[unit] ~ /^(active|reloading|activating)$/ { undo("start") }
         verb == "enable" && enabled[unit] !~ /^enabled/ { undo("disable") }
@@ -13949,7 +14003,7 @@ list_for_rollback() {
     fi
     if [ "$2" = "$list_for_paths" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
     list_unit_undos "$1" | awk -v asked="$2" -v unit="$list_for_units" -v reload="$list_for_reloads" '
-        { list = (/:reload/ ? reload : unit) }
+        { list = (/try-restart$/ ? reload : unit) }
         list == asked { print }'
 }
 
@@ -15866,7 +15920,7 @@ confirm_rollback() {
 # An entry that pvegen has only found, or has closed, stays as it is.
 print_rollback_items() {
     list_for_rollback "$1" paths
-    list_for_rollback "$1" units | sed -n '/:reload/!s/\(.*\):\(.*\)/\2 \1/p'
+    list_for_rollback "$1" units | sed -n '/try-restart$/!s/\(.*\):\(.*\)/\2 \1/p'
     awk -v step="$1" '$1 == step && $3 !~ /^(found|expired)$/ { sub(/[|].*/, "", $2); print $2 }' \
         "$(existing "$state_dir/entries")"
 }
@@ -26894,11 +26948,12 @@ is_needed_unit() {
         systemd-sysctl | systemd-tmpfiles-setup | systemd-user-sessions | corosync | corosync-qdevice) ;;
         pve-cluster | etc-pve.mount | watchdog-mux | pve-ha-crm | pve-ha-lrm | chrony | chronyd | ntp | ntpd) ;;
         ntpsec | openntpd | systemd-timesyncd | pvedaemon | pveproxy | pvestatd | rrdcached | pvescheduler) ;;
-        cron | crond | pvesr.timer | spiceproxy | pve-firewall | pve-firewall-commit | pvefw-logger) ;;
-        pve-daily-update | pve-daily-update.timer | pve-guests | pve-manager | pve-container@* | qmeventd) ;;
-        pve-query-machine-capabilities | pve-lxc-syscalld | lxc | lxcfs | lxc-monitord | dnsmasq@*) ;;
-        pve-storage.target | mnt-pve-*.mount | zfs.target | zfs-import* | zfs-mount | ceph.target) ;;
-        ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@* | var-lib-ceph-*.mount) ;;
+        cron | crond | pve-notify-worker | pvesr.timer | spiceproxy | pve-firewall | pve-firewall-commit) ;;
+        pvefw-logger | pve-daily-update | pve-daily-update.timer | pve-guests | pve-manager) ;;
+        pve-container@* | qmeventd | pve-query-machine-capabilities | pve-lxc-syscalld | lxc | lxcfs) ;;
+        lxc-monitord | dnsmasq@* | pve-storage.target | mnt-pve-*.mount | zfs.target | zfs-import*) ;;
+        zfs-mount | ceph.target | ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@*) ;;
+        var-lib-ceph-*.mount) ;;
         NetworkManager | systemd-networkd | connman | dhcpcd) systemctl is-active --quiet "$1" ;;
         proxmox-firewall) is_nftables_firewall_used ;;
         *) return 1 ;;

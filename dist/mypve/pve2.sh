@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='72105e8f0dde6c5b4975b538ab1093a10d5f2ec67b048515b6178d3ff37ff991'
+digest='20f99f7d016c26be08a7655614200227466e33063b694e7ff9b79ff9a37289a1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -415,6 +415,7 @@ step_health() {
     expect_address_at_boot 10.0.0.252 etcnet # reports a static address that nothing sets at boot
     expect_working_ceph # fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_notification_delivery # reports a worker that does not send
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     # check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a
     # backup
@@ -453,6 +454,8 @@ step_health() {
 #   jumbo-frames                  Jumbo frames between the members
 #   membership           changes  Cluster membership
 #   network-path                  Why another node does not respond although it is up
+#   notification-queue            From Proxmox VE 9.3 on, notifications and mail to root only go into a queue, from
+#                                 which pve-notify-worker sends them ($send_notification in PVE::Notify)
 #   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
 #   peers                         What verify learns from the other members, with one root login to each
 #   pool-health                   The health of ZFS pools and LVM thin pools
@@ -4062,6 +4065,44 @@ is_api_port_rejected() {
 }
 
 # ---------------------------------------------------------------------------
+# From Proxmox VE 9.3 on, notifications and mail to root only go into a queue, from which pve-notify-worker sends them
+# ($send_notification in PVE::Notify). No alert can therefore report that this service is down.
+# CHAPTER notification-queue 4210d1737c737f100dcf967f144db2d7316bab5cea5796b6e9dc7bfa081da8e0
+
+notification_queue=/var/lib/pve-manager/notifications/queue
+
+# expect_notification_delivery: reports a worker that does not send. The step "manager" starts and tests an enabled one.
+expect_notification_delivery() {
+    if ! is_applying && ! is_verifying; then return 0; fi
+    if [ ! -d "$notification_queue" ]; then return 0; fi
+    if is_notify_worker_down && { [ "$unit_file" = disabled ] || [ "$unit_load" = masked ]; }; then
+        fail_or_warn health --fault 'health.notify_worker' 'pve-notify-worker is disabled or masked, so this node sends no notifications' '' 'Run: systemctl unmask pve-notify-worker; systemctl enable --now pve-notify-worker'
+        return 0
+    fi
+    stuck_notification=$(find_stuck_notification)
+    if [ -n "$stuck_notification" ]; then
+        fail_or_warn health --fault 'health.notifications' 'a notification has been queued for over an hour, so alerts may not arrive' "$stuck_notification" 'See: journalctl -u pve-notify-worker. Then run: systemctl restart pve-notify-worker'
+    fi
+}
+
+# is_notify_worker_down: returns whether the node has the worker, and it is not running.
+is_notify_worker_down() {
+    [ -d "$notification_queue" ] || return 1
+    look_at_unit pve-notify-worker
+    case $unit_load:$unit_active in not-found:* | *: | *:active) return 1 ;; esac
+}
+
+# find_stuck_notification: prints a file that has been queued for over an hour. The worker ignores other suffixes than
+# ".attempt-N", such as ".broken" (QueueConsumer in proxmox-notify).
+find_stuck_notification() {
+    for queued_file in "$notification_queue"/notification-*; do
+        case ${queued_file##*/} in *.*.*) continue ;; *.attempt-*) ;; *.*) continue ;; esac
+        # The worker may remove the file at any time.
+        if [ -e "$queued_file" ] && find "$queued_file" -mmin +60 2>/dev/null | grep -e .; then return 0; fi
+    done
+}
+
+# ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
 # CHAPTER orphaned-guests 2391326ff4255547fbe5fd2a488d8af0d32bf420e96c053aeff77bb5484ad3e6
@@ -6590,7 +6631,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet e312d814d114d075c5d0d81bcbc40eec4081fadddb674b4231986e00bd5b2d4f
+# RUNTIME 0.17.0 etcnet b92c3740a149527e0ea3ebf38b9f220ee383861baa3a0e7dff0c200d8400c07c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12040,7 +12081,8 @@ list_unit_undos() {
         # Only the state before our first change matters.
         !(unit in enabled) { enabled[unit] = $2; active[unit] = $3 }
         $4 != step { next }
-        verb == "tell" && active[unit] == "active" { undo("reload-or-try-restart") }
+        # Postfix reads a restored /etc/resolv.conf only when it starts.
+        verb == "tell" && active[unit] == "active" { undo(unit == "postfix" ? "try-restart" : "reload-or-try-restart") }
         verb ~ /^(start|tell)$/ && active[unit] !~ /^(active|reloading)$/ { undo("stop") }
         verb == "stop" && active[unit] ~ /^(active|reloading|activating)$/ { undo("start") }
         verb == "enable" && enabled[unit] !~ /^enabled/ { undo("disable") }
@@ -12063,7 +12105,7 @@ list_for_rollback() {
     fi
     if [ "$2" = "$list_for_paths" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
     list_unit_undos "$1" | awk -v asked="$2" -v unit="$list_for_units" -v reload="$list_for_reloads" '
-        { list = (/:reload/ ? reload : unit) }
+        { list = (/try-restart$/ ? reload : unit) }
         list == asked { print }'
 }
 
@@ -13980,7 +14022,7 @@ confirm_rollback() {
 # An entry that pvegen has only found, or has closed, stays as it is.
 print_rollback_items() {
     list_for_rollback "$1" paths
-    list_for_rollback "$1" units | sed -n '/:reload/!s/\(.*\):\(.*\)/\2 \1/p'
+    list_for_rollback "$1" units | sed -n '/try-restart$/!s/\(.*\):\(.*\)/\2 \1/p'
     awk -v step="$1" '$1 == step && $3 !~ /^(found|expired)$/ { sub(/[|].*/, "", $2); print $2 }' \
         "$(existing "$state_dir/entries")"
 }
@@ -25008,11 +25050,12 @@ is_needed_unit() {
         systemd-sysctl | systemd-tmpfiles-setup | systemd-user-sessions | corosync | corosync-qdevice) ;;
         pve-cluster | etc-pve.mount | watchdog-mux | pve-ha-crm | pve-ha-lrm | chrony | chronyd | ntp | ntpd) ;;
         ntpsec | openntpd | systemd-timesyncd | pvedaemon | pveproxy | pvestatd | rrdcached | pvescheduler) ;;
-        cron | crond | pvesr.timer | spiceproxy | pve-firewall | pve-firewall-commit | pvefw-logger) ;;
-        pve-daily-update | pve-daily-update.timer | pve-guests | pve-manager | pve-container@* | qmeventd) ;;
-        pve-query-machine-capabilities | pve-lxc-syscalld | lxc | lxcfs | lxc-monitord | dnsmasq@*) ;;
-        pve-storage.target | mnt-pve-*.mount | zfs.target | zfs-import* | zfs-mount | ceph.target) ;;
-        ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@* | var-lib-ceph-*.mount) ;;
+        cron | crond | pve-notify-worker | pvesr.timer | spiceproxy | pve-firewall | pve-firewall-commit) ;;
+        pvefw-logger | pve-daily-update | pve-daily-update.timer | pve-guests | pve-manager) ;;
+        pve-container@* | qmeventd | pve-query-machine-capabilities | pve-lxc-syscalld | lxc | lxcfs) ;;
+        lxc-monitord | dnsmasq@* | pve-storage.target | mnt-pve-*.mount | zfs.target | zfs-import*) ;;
+        zfs-mount | ceph.target | ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@*) ;;
+        var-lib-ceph-*.mount) ;;
         NetworkManager | systemd-networkd | connman | dhcpcd) systemctl is-active --quiet "$1" ;;
         proxmox-firewall) is_nftables_firewall_used ;;
         *) return 1 ;;

@@ -5030,7 +5030,8 @@ classify_apt_sources() {
             return suite == stem ? "-" : substr(suite, length(stem) + 1)
         }
         function get_kind(uri, suite, components,    part) {
-            if (uri ~ /[^\/]\/ceph-([a-z]+$|(nautilus|octopus|pacific|quincy|reef|squid|tentacle)\/)/) return "ceph"
+            if (uri ~ /[^\/]\/ceph-([a-z]+$|(nautilus|octopus|pacific|quincy|reef|squid|tentacle|umbrella)\/)/)
+                return "ceph"
             if (components ~ /^pve-?(enterprise|no-subscription|test)/) return "proxmox"
             if (suite ~ /^[pc][0-9.f]+\/branch\//) return "system"
             if (uri ~ /\/[pc][0-9.f]+\/+branch$/ && components ~ /(^| )classic( |$)/) return "system"

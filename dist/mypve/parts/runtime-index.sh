@@ -24,6 +24,8 @@
 #   jumbo-frames                  Jumbo frames between the members
 #   membership           changes  Cluster membership
 #   network-path                  Why another node does not respond although it is up
+#   notification-queue            From Proxmox VE 9.3 on, notifications and mail to root only go into a queue, from
+#                                 which pve-notify-worker sends them ($send_notification in PVE::Notify)
 #   objects                       Cluster objects
 #   orphaned-guests               Guests in a folder of /etc/pve/nodes that belongs to no node
 #   peers                         What verify learns from the other members, with one root login to each

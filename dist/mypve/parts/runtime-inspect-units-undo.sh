@@ -139,11 +139,12 @@ is_needed_unit() {
         systemd-sysctl | systemd-tmpfiles-setup | systemd-user-sessions | corosync | corosync-qdevice) ;;
         pve-cluster | etc-pve.mount | watchdog-mux | pve-ha-crm | pve-ha-lrm | chrony | chronyd | ntp | ntpd) ;;
         ntpsec | openntpd | systemd-timesyncd | pvedaemon | pveproxy | pvestatd | rrdcached | pvescheduler) ;;
-        cron | crond | pvesr.timer | spiceproxy | pve-firewall | pve-firewall-commit | pvefw-logger) ;;
-        pve-daily-update | pve-daily-update.timer | pve-guests | pve-manager | pve-container@* | qmeventd) ;;
-        pve-query-machine-capabilities | pve-lxc-syscalld | lxc | lxcfs | lxc-monitord | dnsmasq@*) ;;
-        pve-storage.target | mnt-pve-*.mount | zfs.target | zfs-import* | zfs-mount | ceph.target) ;;
-        ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@* | var-lib-ceph-*.mount) ;;
+        cron | crond | pve-notify-worker | pvesr.timer | spiceproxy | pve-firewall | pve-firewall-commit) ;;
+        pvefw-logger | pve-daily-update | pve-daily-update.timer | pve-guests | pve-manager) ;;
+        pve-container@* | qmeventd | pve-query-machine-capabilities | pve-lxc-syscalld | lxc | lxcfs) ;;
+        lxc-monitord | dnsmasq@* | pve-storage.target | mnt-pve-*.mount | zfs.target | zfs-import*) ;;
+        zfs-mount | ceph.target | ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@*) ;;
+        var-lib-ceph-*.mount) ;;
         NetworkManager | systemd-networkd | connman | dhcpcd) systemctl is-active --quiet "$1" ;;
         proxmox-firewall) is_nftables_firewall_used ;;
         *) return 1 ;;

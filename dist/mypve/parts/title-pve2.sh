@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='72105e8f0dde6c5b4975b538ab1093a10d5f2ec67b048515b6178d3ff37ff991'
+digest='20f99f7d016c26be08a7655614200227466e33063b694e7ff9b79ff9a37289a1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

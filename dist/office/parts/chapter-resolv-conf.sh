@@ -1,10 +1,21 @@
 # ---------------------------------------------------------------------------
 # Described DNS servers that the main bridge does not pass on to /etc/resolv.conf.
-# CHAPTER resolv-conf 72e4ad558cb8571b69aca8937c38a4ddb0ddaf0c4d4cb4a520d85c3f13ebad7a
+# CHAPTER resolv-conf bd30ff65c4bd04147063bca9d3bf06ce24006cae3017ff104fac2e8e79c33740
 
 # want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these servers and search domains.
 # With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.
 want_resolv_conf() {
+    want_resolver_settings "$@"
+    # Postfix copies the file into its chroot only when it starts (update_dns in PVE::API2::Nodes). A reload that another
+    # step has left pending is that step's.
+    if is_word postfix "$touched" ||
+        { [ -e "$state_dir/pending/postfix" ] && grep -q -s -e "^$step postfix " "$state_dir/paths"; }; then
+        settle postfix systemctl try-restart postfix
+    fi
+}
+
+# want_resolver_settings SERVERS SEARCH DOMAIN: handles the file itself, and marks a running Postfix for a restart.
+want_resolver_settings() {
     if has_resolver_settings "$1" "$2"; then
         if [ "$phase" = want ]; then same /etc/resolv.conf; fi
         return 0
@@ -12,7 +23,10 @@ want_resolv_conf() {
     resolver_generator=$(print_resolver_generator)
     if [ -z "$resolver_generator" ]; then
         provide network "$step" # tells the requirements of later steps that the network will change
+        look_at_unit postfix
+        if [ "$unit_active" = active ]; then on_change postfix; else on_change ''; fi
         want_content /etc/resolv.conf "$(print_resolv_conf "$@" && printf x)" '' edited
+        on_change ''
     elif [ "$phase" = need ]; then
         need_failed --fault "net.resolver_generated|found=$resolver_generator" "/etc/resolv.conf lacks the described DNS settings, and another program writes it: $resolver_generator" 'Set the same servers in that program, and run the script again. Or disable the program and make the file a regular one, without its header. With resolvconf or etcnet you can also set nic, so that the main bridge carries the servers.' \
             '' "$(locate_configured_nameservers "$(list_nameservers_before "$1")")"
@@ -30,7 +44,6 @@ want_resolv_conf_without_resolvconf() {
         # shellcheck disable=SC2086 # split into words
         if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers_first $1; then return 0; fi
     fi
-    on_change ''
     want_resolv_conf "$@"
 }
 

@@ -3,7 +3,7 @@
 # also activates any pending interfaces.new, and does not report its result.
 # $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
 # $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
-# CHAPTER sdn 0ab532d24c24f416f57e8e40f0412201f576662f39e72ae3ba949fc4bde5c254
+# CHAPTER sdn e4ea05e08a2d6c4fae61ad7f0dc1034bee944f1c7731e098def28431ccde4e71
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
@@ -102,10 +102,22 @@ is_sdn_active() {
             $(print_sdn_content_test)
         }
         for name in \$(sed -n 's/^auto //p' \$sdn); do [ -e /sys/class/net/\$name ] || exit 1; done
-        for zone in \$(find /etc/dnsmasq.d -mindepth 1 -type d 2>/dev/null); do
-            ! grep -q -s -e '^dhcp-range' \$zone/*.conf || systemctl is-active dnsmasq@\${zone##*/} || exit 1
+        for entry in $(list_dhcp_zones); do
+            zone=\${entry%@*} host=\$(uname -n)
+            case \$entry in *@ | *@\${host%%.*}) ;; *) continue ;; esac
+            ! grep -q -s -e '^dhcp-range' /etc/dnsmasq.d/\$zone/*.conf || systemctl is-active dnsmasq@\$zone || exit 1
         done")
     [ -z "$sdn_lacks" ]
+}
+
+# list_dhcp_zones: prints ZONE@NODE for the active zones with DHCP, on one line. NODE is empty for all nodes. Only their
+# folders in /etc/dnsmasq.d are current: regenerate_config in PVE::Network::SDN::Dhcp leaves the others behind.
+list_dhcp_zones() {
+    read_json /etc/pve/sdn/.running-config | awk '
+        split($1, path, "/") < 5 || path[2] != "zones" || path[4] path[6] ~ /[^A-Za-z0-9-]/ { next }
+        path[5] == "dhcp" { has_dhcp[path[4]] = 1 }
+        path[5] == "nodes" { entries[path[4]] = entries[path[4]] path[4] "@" path[6] " " }
+        END { for (zone in has_dhcp) printf "%s", (zone in entries ? entries[zone] : zone "@ ") }'
 }
 
 # print_sdn_content_test: prints commands that exit with 1 unless the file $sdn is current despite its older version.

@@ -16,8 +16,8 @@ sshd_config=$ssh_dir/sshd_config
 # All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd connman dhcpcd chrony ntpsec ntp openntpd'
 unit_names=$unit_names' systemd-timesyncd networking ssh rrdcached ksmtuned cron lxcfs pve-cluster corosync'
-unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm'
-unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
+unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-notify-worker pve-firewall'
+unit_names=$unit_names' pvefw-logger pve-ha-lrm pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
@@ -91,6 +91,7 @@ step_bridge() {
     check_pending_interfaces
     expect_carriers nic1 nic0 # fails verify for each of these NICs that has no carrier
     # Without resolvconf, these DNS servers are written to /etc/resolv.conf, unless it already begins with them.
+    # After a change, restarts Postfix if it is running.
     # The search domains follow. If they are empty, the file keeps its own, or else gets the last argument.
     want_resolv_conf_without_resolvconf '192.168.10.1' '' example.org
     expect_gateway 192.168.10.1 # tests that the gateway responds
@@ -226,8 +227,8 @@ step_join() {
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
 step_manager() {
     end_verify_without_pmxcfs
-    want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
-    want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
+    want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-notify-worker pve-firewall
+    want_units present run pvefw-logger pve-ha-lrm pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
     # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
@@ -254,6 +255,7 @@ step_health() {
     expect_address_at_boot 192.168.10.13 ifupdown2 # reports a static address that nothing sets at boot
     expect_working_ceph # fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_notification_delivery # reports a worker that does not send
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     # check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a
     # backup

@@ -21,7 +21,7 @@ confirm_rollback() {
 # An entry that pvegen has only found, or has closed, stays as it is.
 print_rollback_items() {
     list_for_rollback "$1" paths
-    list_for_rollback "$1" units | sed -n '/:reload/!s/\(.*\):\(.*\)/\2 \1/p'
+    list_for_rollback "$1" units | sed -n '/try-restart$/!s/\(.*\):\(.*\)/\2 \1/p'
     awk -v step="$1" '$1 == step && $3 !~ /^(found|expired)$/ { sub(/[|].*/, "", $2); print $2 }' \
         "$(existing "$state_dir/entries")"
 }

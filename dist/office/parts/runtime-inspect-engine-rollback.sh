@@ -41,7 +41,8 @@ list_unit_undos() {
         # Only the state before our first change matters.
         !(unit in enabled) { enabled[unit] = $2; active[unit] = $3 }
         $4 != step { next }
-        verb == "tell" && active[unit] == "active" { undo("reload-or-try-restart") }
+        # Postfix reads a restored /etc/resolv.conf only when it starts.
+        verb == "tell" && active[unit] == "active" { undo(unit == "postfix" ? "try-restart" : "reload-or-try-restart") }
         verb ~ /^(start|tell)$/ && active[unit] !~ /^(active|reloading)$/ { undo("stop") }
         verb == "stop" && active[unit] ~ /^(active|reloading|activating)$/ { undo("start") }
         verb == "enable" && enabled[unit] !~ /^enabled/ { undo("disable") }
@@ -64,7 +65,7 @@ list_for_rollback() {
     fi
     if [ "$2" = "$list_for_paths" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
     list_unit_undos "$1" | awk -v asked="$2" -v unit="$list_for_units" -v reload="$list_for_reloads" '
-        { list = (/:reload/ ? reload : unit) }
+        { list = (/try-restart$/ ? reload : unit) }
         list == asked { print }'
 }
 

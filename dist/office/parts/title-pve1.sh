@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4e7fcc8309e0b90acab38dfad7ed5d4aa1786c89cbda7558a612ceadb73b6c9f'
+digest='8785a8eec8d80f1130090c95538d40def0a6d6f00b471385593aafdd900410e5'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='457eb2fd4835b8a2eb5bd5bcaea725d926fe795c57b07f6d8894a9fafe86ea6c'
+digest='7564659c6ad30388a6b5747288e2166a2b873b084bad6e32e42faf9d2649cb23'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -16,8 +16,8 @@ sshd_config=$ssh_dir/sshd_config
 # All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd network chronyd ntpd systemd-timesyncd networking'
 unit_names=$unit_names' ifupdown2.networking sshd rrdcached ksmtuned crond lxcfs lxc lxc-net lxc-monitord'
-unit_names=$unit_names' pve-cluster corosync pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall'
-unit_names=$unit_names' pvefw-logger pve-ha-lrm pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
+unit_names=$unit_names' pve-cluster corosync pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-notify-worker'
+unit_names=$unit_names' pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='sshd'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
@@ -190,8 +190,8 @@ step_create() {
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
 step_manager() {
     end_verify_without_pmxcfs
-    want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
-    want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
+    want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-notify-worker pve-firewall
+    want_units present run pvefw-logger pve-ha-lrm pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
     # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
@@ -224,6 +224,7 @@ step_health() {
     expect_address_at_boot 10.0.0.11 ifupdown2 # reports a static address that nothing sets at boot
     expect_working_ceph # fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_notification_delivery # reports a worker that does not send
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     # check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a
     # backup

@@ -131,6 +131,7 @@ step_bridge() {
     expect_bond_ports # fails verify if a bond port has no link
     expect_carriers eno3 eno1 eno2 # fails verify for each of these NICs that has no carrier
     # Without resolvconf, these DNS servers are written to /etc/resolv.conf, unless it already begins with them.
+    # After a change, restarts Postfix if it is running.
     # The search domains follow. If they are empty, the file keeps its own, or else gets the last argument.
     want_resolv_conf_without_resolvconf '10.20.0.1 2001:db8:20::1' 'example.org example.net' example.org
     expect_gateway 10.20.0.1 # tests that the gateway responds
@@ -535,6 +536,7 @@ step_health() {
     expect_address_at_boot 10.20.0.11 ifupdown2 # reports a static address that nothing sets at boot
     expect_working_ceph # fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_notification_delivery # reports a worker that does not send
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     # check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a
     # backup

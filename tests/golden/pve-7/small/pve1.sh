@@ -212,6 +212,7 @@ step_health() {
     expect_address_at_boot 10.0.0.11 ifupdown2 # reports a static address that nothing sets at boot
     expect_working_ceph # fails verify if Ceph does not answer, if data is unavailable, or if redundancy is lost
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_notification_delivery # reports a worker that does not send
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     # check_backup_results: reports the enabled jobs that cannot succeed, or have left guests of this node without a
     # backup
