@@ -74,9 +74,9 @@ def read_readme_example() -> str:
     return after_fence.partition("```")[0]
 
 
-def measure_action(node: Machine, action: str) -> Cost:
-    """Return the processor seconds that the node needs for one action of its script."""
-    done = node.run(["python3", "-c", _TIMER, "sh", PLACE, action], timeout=600).check()
+def measure_command(node: Machine, *command: str) -> Cost:
+    """Return the processor seconds that the node needs for a command."""
+    done = node.run(["python3", "-c", _TIMER, *command], timeout=600).check()
     script, daemons = map(float, done.stdout.split())
     return Cost(script, script + daemons)
 
@@ -96,7 +96,7 @@ def compare_with_baseline(node: Machine, text: str) -> None:
         for side, script in scripts.items():
             switch_to_script(node, script)
             for action in AIMS:
-                times[side, action].append(measure_action(node, action))
+                times[side, action].append(measure_command(node, "sh", PLACE, action))
     for action, aim in AIMS.items():
         now = compute_median(times["now", action])
         then = compute_median(times["then", action])

@@ -1,0 +1,79 @@
+"""Gives the processor time of `check` and `verify` on a real member in calls of `pveversion`, beside the last release.
+
+    PVEGEN_ROOT=DIR python tests/bench/in_pveversion.py
+
+docs/development/decisions/speed.md describes the method.
+"""
+
+from __future__ import annotations
+
+import statistics
+import sys
+from collections import defaultdict
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from history import LAST_RELEASE, RELEASED_VERSIONS, build_with_release
+from lab import real
+from lab.cluster import Lab
+from lab.descriptions import description
+from lab.node import Node
+from member import measure_command, switch_to_script
+from run import print_ratio
+from scripts.support import PLACE, build
+
+AIMS = {"check": 3, "verify": 8}
+ROUNDS = 3
+TABLES = """
+[firewall]
+management = ["10.0.0.0/24"]
+[[storage]]
+id = "dumps"
+type = "dir"
+path = "/srv/dumps"
+content = ["backup"]
+[[backup]]
+id = "nightly"
+storage = "dumps"
+time = "21:00"
+[[group]]
+name = "admins"
+""" + "".join(f'[[user]]\nname = "{name}@pam"\ngroups = ["admins"]\n' for name in ("anna", "ben", "carl"))
+# Like any update. From then on, pvedaemon's start no longer proves that the API loads.
+CHANGE_LIBRARY = "touch /usr/lib/*-linux-gnu"
+# verify asks pvesm until pvestatd has reported after the last apply.
+HAS_REPORTED = """
+changed=$(stat -c %Y /var/log/pvegen/*.log)
+grep "/$(hostname)/dumps:" /etc/pve/.rrd | awk -F : -v changed="$changed" '$2 > changed + 0' | grep -q .
+"""
+
+
+def compare_with_last_release(node: Node, text: str) -> None:
+    """Prints the cost of each action for pve1 of a description. The two scripts and pveversion take turns."""
+    scripts = {"now": build(text)["pve1"], "then": build_with_release(LAST_RELEASE, text)["pve1"]}
+    seconds: dict[tuple[str, str], list[float]] = defaultdict(list)
+    unit = []
+    node.run(CHANGE_LIBRARY).check()
+    for _ in range(ROUNDS):
+        for side, script in scripts.items():
+            switch_to_script(node, script)
+            measure_command(node, "sh", PLACE, "verify")  # the first one after an update loads the API
+            Lab.until(lambda: node.run(HAS_REPORTED).status == 0, "pvestatd has reported the storages")
+            for action in AIMS:
+                unit.append(measure_command(node, "pveversion").script)
+                seconds[side, action].append(measure_command(node, "sh", PLACE, action).script)
+    call = statistics.median(unit)
+    for action, aim in AIMS.items():
+        now, then = (statistics.median(seconds[side, action]) for side in scripts)
+        note = f"{RELEASED_VERSIONS[LAST_RELEASE]}: {then / call:.2f}. {now:.2f} s, {then:.2f} s, and {call:.2f} s a call"
+        print_ratio(f"{action} of a member, in calls of pveversion", now, call, aim, note)
+
+
+if __name__ == "__main__":
+    if sys.argv[1:] or not real.is_real():
+        sys.exit(__doc__)
+    with Lab(description(real.get_target(), 3) + TABLES) as lab:
+        lab.form()
+        compare_with_last_release(lab["pve1"], lab.text)
