@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='20f99f7d016c26be08a7655614200227466e33063b694e7ff9b79ff9a37289a1'
+digest='d1dfcac35cb7a4318660ec364ab058392808b7bc2a67457783c605ca5600fe02'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -4942,7 +4942,7 @@ record_san_paths() {
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 5235d976bcd1b284ca493efff1528601366ce1605c69498764dae55614de478d
+# CHAPTER storage-health 6a76bff7ba34daac5916a54f2649f318c15dc6efba33b2aa1de2a4a9ab4458de
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call read_storage_states first.
@@ -5040,9 +5040,37 @@ print_storage_status() {
     printf '%s\n' "$storages_now" | grep -w -F -e "$1"
 }
 
-# read_storage_states ID...: sets $storages_now, unless pvesm has already answered. It lists all storages at once.
+# read_storage_states ID...: sets $storages_now, unless the states are already known. It lists all storages at once.
 read_storage_states() {
-    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    if [ -n "${has_storage_status:-}" ]; then return 0; fi
+    if is_verifying && storages_now=$(list_reported_storages); then
+        has_storage_status=yes
+    else
+        storages_are_active "$@"
+    fi
+}
+
+# list_reported_storages: prints this node's enabled storages like "pvesm status", which needs half a second to start.
+# Fails unless pvestatd has reported them all in the last 30 seconds, and after the last change of storage.cfg and the
+# last apply. It runs the same test as pvesm, and reports only active storages (update_storage_status).
+list_reported_storages() {
+    [ -e /etc/pve/.rrd ] || return 1
+    {
+        try_query stat -c %Y "$(existing /etc/pve/storage.cfg)" "$(existing "/var/log/pvegen/$cluster.log")" &&
+            try_query cat /etc/pve/.rrd
+        echo && read_storages
+    } | awk -v node="$node" -v now="$(date +%s)" '
+        /^[0-9]+$/ && $1 + 0 > changed { changed = $1 + 0 }
+        # "pve-storage-9.0/NODE/ID:TIME:TOTAL:USED", or before version 9 "pve2-storage/..."
+        /^pve(2-storage|-storage-[0-9.]+)\// {
+            split($0, report, "[/:]")
+            time = report[4] + 0
+            if (report[2] == node && time > changed && time <= now && now - time < 30) is_active[report[3]] = 1
+        }
+        $1 !~ "/" && $4 == 1 && ($5 == "-" || index("," $5 ",", "," node ",")) {
+            if (!($1 in is_active)) exit 1
+            print $1, $2, "active "
+        }'
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
@@ -6631,7 +6659,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet b92c3740a149527e0ea3ebf38b9f220ee383861baa3a0e7dff0c200d8400c07c
+# RUNTIME 0.17.0 etcnet ed6b49f0ed474b0b831bec345d5f9e841e220ffc0d431bc91625f57059232dd7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6639,7 +6667,7 @@ list_replication_targets() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 051fd5a1a9a744d0a6abee0bb5915be675f659404708537e364264e98ab1e3ea
+# HANDS 79c0c7aec5c3a8d4c553989ff2132a314dc74fd0f73dd3538b6e18075227c245
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -8654,6 +8682,21 @@ roll_back_network() {
     if [ -n "$resolver" ]; then cp -a "$resolver" "$switch/resolv.first" || cannot_write "$switch"; fi
     switch_over || return 1
     changed 'running network' 'restored'
+}
+
+# --- The record of the last successful load of the API
+
+# load_api: returns whether pvesh loads the API, and records a success for does_api_load. The record has the time at
+# which the load began, so that it does not cover a file that changes meanwhile. verify takes no lock.
+load_api() {
+    api_attempt=/run/pvegen/api-loading.$$
+    (umask 077 && mkdir -p /run/pvegen && : >"$api_attempt") 2>/dev/null
+    if ! try_query timeout 60 pvesh get /version </dev/null >/dev/null; then
+        rm -f "$api_attempt"
+        return 1
+    fi
+    # Without a record, the next run only loads the API again.
+    mv -f "$api_attempt" /run/pvegen/api-loaded 2>/dev/null || :
 }
 
 # remove_time_servers PATH CONTENT: writes the file of the time service without our lines.
@@ -22607,14 +22650,16 @@ expect_pvedaemon() {
 }
 
 # does_api_load: returns whether the API daemons could start again. pvesh loads the same modules (PVE::API2), but needs
-# a second. So pvedaemon's own start is the proof, as long as no module or library has changed since.
+# a second. So its last load, or else pvedaemon's own start, is the proof until a module or library changes.
 does_api_load() {
+    api_proof=/run/pvegen/api-loaded
+    if [ ! -f "$api_proof" ]; then api_proof=/run/pvedaemon.pid; fi
     api_changes=$(
         for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
-            if [ -e "$api_path" ]; then find "$api_path" -cnewer /run/pvedaemon.pid -print -quit 2>&1; fi
+            if [ -e "$api_path" ]; then find "$api_path" -cnewer "$api_proof" -print -quit 2>&1; fi
         done
     )
-    [ -z "$api_changes" ] || try_query timeout 60 pvesh get /version </dev/null >/dev/null
+    [ -z "$api_changes" ] || load_api
 }
 
 # does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).

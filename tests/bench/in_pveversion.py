@@ -67,7 +67,7 @@ def compare_with_last_release(node: Node, text: str) -> None:
     call = statistics.median(unit)
     for action, aim in AIMS.items():
         now, then = (statistics.median(seconds[side, action]) for side in scripts)
-        note = f"{RELEASED_VERSIONS[LAST_RELEASE]}: {then / call:.2f}. {now:.2f} s, {then:.2f} s, and {call:.2f} s a call"
+        note = f"{RELEASED_VERSIONS[LAST_RELEASE]}: {then / call:.2f}. Seconds: {now:.2f}, {then:.2f} and {call:.2f}"
         print_ratio(f"{action} of a member, in calls of pveversion", now, call, aim, note)
 
 

@@ -2,7 +2,7 @@
 # Whether this node can use the storages of the cluster.
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
-# CHAPTER storage-health 5235d976bcd1b284ca493efff1528601366ce1605c69498764dae55614de478d
+# CHAPTER storage-health 6a76bff7ba34daac5916a54f2649f318c15dc6efba33b2aa1de2a4a9ab4458de
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call read_storage_states first.
@@ -100,9 +100,37 @@ print_storage_status() {
     printf '%s\n' "$storages_now" | grep -w -F -e "$1"
 }
 
-# read_storage_states ID...: sets $storages_now, unless pvesm has already answered. It lists all storages at once.
+# read_storage_states ID...: sets $storages_now, unless the states are already known. It lists all storages at once.
 read_storage_states() {
-    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    if [ -n "${has_storage_status:-}" ]; then return 0; fi
+    if is_verifying && storages_now=$(list_reported_storages); then
+        has_storage_status=yes
+    else
+        storages_are_active "$@"
+    fi
+}
+
+# list_reported_storages: prints this node's enabled storages like "pvesm status", which needs half a second to start.
+# Fails unless pvestatd has reported them all in the last 30 seconds, and after the last change of storage.cfg and the
+# last apply. It runs the same test as pvesm, and reports only active storages (update_storage_status).
+list_reported_storages() {
+    [ -e /etc/pve/.rrd ] || return 1
+    {
+        try_query stat -c %Y "$(existing /etc/pve/storage.cfg)" "$(existing "/var/log/pvegen/$cluster.log")" &&
+            try_query cat /etc/pve/.rrd
+        echo && read_storages
+    } | awk -v node="$node" -v now="$(date +%s)" '
+        /^[0-9]+$/ && $1 + 0 > changed { changed = $1 + 0 }
+        # "pve-storage-9.0/NODE/ID:TIME:TOTAL:USED", or before version 9 "pve2-storage/..."
+        /^pve(2-storage|-storage-[0-9.]+)\// {
+            split($0, report, "[/:]")
+            time = report[4] + 0
+            if (report[2] == node && time > changed && time <= now && now - time < 30) is_active[report[3]] = 1
+        }
+        $1 !~ "/" && $4 == 1 && ($5 == "-" || index("," $5 ",", "," node ",")) {
+            if (!($1 in is_active)) exit 1
+            print $1, $2, "active "
+        }'
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 051fd5a1a9a744d0a6abee0bb5915be675f659404708537e364264e98ab1e3ea
+# HANDS 79c0c7aec5c3a8d4c553989ff2132a314dc74fd0f73dd3538b6e18075227c245
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='20f99f7d016c26be08a7655614200227466e33063b694e7ff9b79ff9a37289a1'
+digest='d1dfcac35cb7a4318660ec364ab058392808b7bc2a67457783c605ca5600fe02'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 40d293516655afaaef0cd9b3ec39bc8a19a23501e4fc074c1301799b22d84411
+# HANDS 0ecb518dbf91a1af068501ec1fb9f917f772cc54a0b72527818b9c4aa56c4ff3
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

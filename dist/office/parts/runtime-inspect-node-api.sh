@@ -67,14 +67,16 @@ expect_pvedaemon() {
 }
 
 # does_api_load: returns whether the API daemons could start again. pvesh loads the same modules (PVE::API2), but needs
-# a second. So pvedaemon's own start is the proof, as long as no module or library has changed since.
+# a second. So its last load, or else pvedaemon's own start, is the proof until a module or library changes.
 does_api_load() {
+    api_proof=/run/pvegen/api-loaded
+    if [ ! -f "$api_proof" ]; then api_proof=/run/pvedaemon.pid; fi
     api_changes=$(
         for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
-            if [ -e "$api_path" ]; then find "$api_path" -cnewer /run/pvedaemon.pid -print -quit 2>&1; fi
+            if [ -e "$api_path" ]; then find "$api_path" -cnewer "$api_proof" -print -quit 2>&1; fi
         done
     )
-    [ -z "$api_changes" ] || try_query timeout 60 pvesh get /version </dev/null >/dev/null
+    [ -z "$api_changes" ] || load_api
 }
 
 # does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8785a8eec8d80f1130090c95538d40def0a6d6f00b471385593aafdd900410e5'
+digest='e8d7aef61610251b378a496ee3d6b3fd0d5e74d132950472b2b533302809a04f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

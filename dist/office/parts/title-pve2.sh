@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7564659c6ad30388a6b5747288e2166a2b873b084bad6e32e42faf9d2649cb23'
+digest='a1393296b3ed894320e6a8767b9fe127fd334adb4fc333ddde600e4efe7ed786'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
