@@ -207,7 +207,7 @@ class User(Table):
     groups: tuple[str, ...] | None = declare_optional_key(
         ListOf(kinds_cluster.GROUP_NAME),
         "All groups that the user is in, apart from those that the user's "
-        "[realm manages](../../ldap.md#what-a-sync-changes).",
+        "[realm manages](../../users.md#what-a-sync-changes).",
         example='["admins"]',
         applied_to="`group:`",
     )
