@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='75841f9dbc6a3b8c522ac0d474737189d27909ca9246e50cfeefd48ed14c88f5'
+digest='9eaf39b900025c888322ff104e655947a31c96c69bb91527df5ddddf1c24ea2f'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -8557,7 +8557,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet ed6b49f0ed474b0b831bec345d5f9e841e220ffc0d431bc91625f57059232dd7
+# RUNTIME 0.17.0 etcnet 98c513bcb8156ce8fac2fd4f4dc508917abdd13e29dd013a0a99465b8418c83c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -16021,7 +16021,10 @@ function translate(word,    name) {
 # Reads "NAME[: EFFECT]". The heading of a plan lists its removals with the most harmful first.
 function read_removal_effect(text) {
     RemovalRank[substr(text, 1, index(text ": ", ": ") - 1)] = ++RemovalCount
-    RemovalTitle[RemovalCount] = translate("remove") " " text
+    # The effect of a pruning says itself what happens.
+    if (text ~ /^(job|cron|storage)\/[^\/:]+\/backups: /) sub(/\/backups: /, ": ", text)
+    else text = translate("remove") " " text
+    RemovalTitle[RemovalCount] = text
 }
 
 # Each node lists only its own objects, but the description has one list.

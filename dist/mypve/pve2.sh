@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d1dfcac35cb7a4318660ec364ab058392808b7bc2a67457783c605ca5600fe02'
+digest='288c4fa015e4d40137443acb14a006564f0a94c6dc82f5a35c5c545676d816a7'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6659,7 +6659,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet ed6b49f0ed474b0b831bec345d5f9e841e220ffc0d431bc91625f57059232dd7
+# RUNTIME 0.17.0 etcnet 98c513bcb8156ce8fac2fd4f4dc508917abdd13e29dd013a0a99465b8418c83c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14123,7 +14123,10 @@ function translate(word,    name) {
 # Reads "NAME[: EFFECT]". The heading of a plan lists its removals with the most harmful first.
 function read_removal_effect(text) {
     RemovalRank[substr(text, 1, index(text ": ", ": ") - 1)] = ++RemovalCount
-    RemovalTitle[RemovalCount] = translate("remove") " " text
+    # The effect of a pruning says itself what happens.
+    if (text ~ /^(job|cron|storage)\/[^\/:]+\/backups: /) sub(/\/backups: /, ": ", text)
+    else text = translate("remove") " " text
+    RemovalTitle[RemovalCount] = text
 }
 
 # Each node lists only its own objects, but the description has one list.

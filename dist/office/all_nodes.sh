@@ -4190,7 +4190,10 @@ function translate(word,    name) {
 # Reads "NAME[: EFFECT]". The heading of a plan lists its removals with the most harmful first.
 function read_removal_effect(text) {
     RemovalRank[substr(text, 1, index(text ": ", ": ") - 1)] = ++RemovalCount
-    RemovalTitle[RemovalCount] = translate("remove") " " text
+    # The effect of a pruning says itself what happens.
+    if (text ~ /^(job|cron|storage)\/[^\/:]+\/backups: /) sub(/\/backups: /, ": ", text)
+    else text = translate("remove") " " text
+    RemovalTitle[RemovalCount] = text
 }
 
 # Each node lists only its own objects, but the description has one list.

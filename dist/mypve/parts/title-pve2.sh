@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d1dfcac35cb7a4318660ec364ab058392808b7bc2a67457783c605ca5600fe02'
+digest='288c4fa015e4d40137443acb14a006564f0a94c6dc82f5a35c5c545676d816a7'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

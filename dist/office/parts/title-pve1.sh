@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e8d7aef61610251b378a496ee3d6b3fd0d5e74d132950472b2b533302809a04f'
+digest='a5025acdbee0df6c3d611f77e91acf79e348fabf81afafa8fcc5b657023c8fb5'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

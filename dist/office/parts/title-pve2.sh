@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a1393296b3ed894320e6a8767b9fe127fd334adb4fc333ddde600e4efe7ed786'
+digest='b0d541d81a7bf4acc0a1716fc8109cf7e5f0bab8112eff6a52195f2e57407f37'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -88,7 +88,7 @@ SIGNED = f'{VENDOR}signer = "p11"'
         ("", 'components = ["gostcrypto"]', "harmless"),
         ("", SIGNED, "repository"),
         (SIGNED, SIGNED.replace("/apt", "/other"), "repository"),
-        (SIGNED, "", "harmless"),
+        (SIGNED, "", "mirror"),
         ('system = "http://10.0.0.9/alt"', "", "left"),
         ('system = "http://10.0.0.9/alt"', 'system = "http://10.0.0.8/alt"', "mirror"),
     ],

@@ -63,6 +63,12 @@ def test_equal_changes_are_shown_once_and_critical_ones_last(awk: str, tmp_path:
     ]
 
 
+def test_pruning_is_not_called_the_removal_of_an_object(tmp_path: Path) -> None:
+    change = "change backup removal job/a/backups\nmark irreversible\nmark removes"
+    plan = build_plan("pve1", change, header="removal job/a/backups: prunes the backups of guest 100\n")
+    assert "\n    job/a: prunes the backups of guest 100\n" in show_plans(tmp_path, plan)
+
+
 @pytest.mark.parametrize("awk", AWKS)
 def test_wrapping_loses_nothing_and_passes_no_control_character(awk: str) -> None:
     text = "".join(random.Random(1).choices(["word", " ", " " * 30, "ж" * 45, "€", "\t", "\x1b", "\r", "\n"], k=3000))
