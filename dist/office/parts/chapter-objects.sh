@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects b4531589a5142d7ab2737e1a7ba141eb060dc58adeed5752b8902d1fd2316ea4
+# CHAPTER objects 4f15cb978ab0812b7d0c1a01822c0fed0f3f7076280fae141cc1f6294f96e657
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -614,9 +614,9 @@ ha/rules.cfg affinity,comment,disable,nodes,order,resources,strict
 status.cfg disable,influxdbproto,max-body-size,mtu,otel-compression,otel-max-body-size,otel-protocol,otel-resource-attributes,otel-timeout,otel-verify-ssl,port,proto,timeout,verify-certificate
 status.cfg server ^([][A-Za-z0-9._:-]+)\$
 status.cfg api-path-prefix,bucket,organization,otel-path,path ^([A-Za-z0-9._~/ -]+)\$
-notifications.cfg author,comment,disable,from-address,invert-match,mailto,mailto-user,match-calendar,match-field,match-severity,method,mode,origin,port,target,username
+notifications.cfg author,comment,disable,expression,from-address,invert-match,mailto,mailto-user,match-calendar,match-field,match-severity,method,mode,origin,port,target,username
 notifications.cfg server ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
-replication.cfg comment,disable,rate,remove_job,schedule,source,target
+replication.cfg comment,disable,rate,remove_job,schedule,skip-freeze-fs,source,target
 mapping/pci.cfg description,live-migration-capable,map,mdev
 mapping/usb.cfg description,map
 mapping/directory.cfg description,map
@@ -760,7 +760,7 @@ find_reset_keys() {
         'token/'*) possible_resets='privsep=1' ;;
         'options'*) possible_resets='migration.type=secure replication.type=secure token-policy.allow-extension-on-regenerate=0 token-policy.default-to-max-lifetime=0' ;;
         'job/'*) possible_resets='enabled=1 exclude exclude-path node' ;;
-        'replication.cfg/'*) possible_resets='disable=0' ;;
+        'replication.cfg/'*) possible_resets='disable=0 skip-freeze-fs=0' ;;
         'status.cfg/'*) possible_resets='verify-certificate=1 otel-verify-ssl=1' ;;
         *) return 0 ;;
     esac

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a5025acdbee0df6c3d611f77e91acf79e348fabf81afafa8fcc5b657023c8fb5'
+digest='bd58a718c5364ae11aecafab0e68ae8e3324d36d493664897a524b631ea82a6c'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

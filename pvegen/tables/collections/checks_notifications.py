@@ -32,8 +32,8 @@ def check_notifications(context: CheckContext) -> None:
         path: Path = ("backup", number, "mailto")
         if not job.mailto or not context.is_valid(path, ("backup", number, "notification_mode")):
             continue
-        if job.notification_mode == "notification-system":
-            context.report("mailto_ignored", path, underline="key", id=job.id)
+        if job.notification_mode in ("notification-system", "none"):
+            context.report("mailto_ignored", path, underline="key", id=job.id, mode=job.notification_mode)
         elif job.notification_mode != "legacy-sendmail" and backup_matchers:
             context.report("mailto_bypasses_matchers", path, underline="key", id=job.id, matchers=backup_matchers)
 

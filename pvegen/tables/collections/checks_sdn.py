@@ -7,6 +7,7 @@ from typing import Any
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.document.source import Path
+from pvegen.tables.collections.checks_sdn_values import check_sdn_values
 
 # The zone types whose VNets need a tag (vnet_update_hook of each plugin).
 _TAGGED = ("vlan", "vxlan", "evpn")
@@ -15,6 +16,7 @@ _VNET_PATH = re.compile(r"/sdn/zones/(?P<zone>[^/]+)/(?P<vnet>[^/]+)(?P<tag>.*)"
 
 def check_sdn(context: CheckContext) -> None:
     """Check all zones, VNets and subnets, and the permissions on VNets."""
+    check_sdn_values(context)
     sdn = context.description.sdn
     for number, zone in enumerate(sdn.zone):
         if zone.dhcp and (nodes := _list_nodes_with_default_dnsmasq(context, zone)):

@@ -122,9 +122,10 @@ def _list_required_packages(group: str, view: View, target: Target) -> list[str]
     elif oldest_version < (8, 1):
         packages.append("libpve-network-perl")
 
-    if any(zone.dhcp for zone in list_described_objects(view.description, "sdn.zone")):
+    zones = list_described_objects(view.description, "sdn.zone")
+    if any(zone.dhcp for zone in zones):
         packages.append("dnsmasq")
-    if list_described_objects(view.description, "sdn.controller"):
+    if list_described_objects(view.description, "sdn.controller") or any(zone.route for zone in zones):
         packages.append("frr" if is_rpm else "frr-pythontools")
     return packages
 

@@ -17,6 +17,9 @@ from pvegen.probe.sections import ImportedTable, Section, import_option, parse_c
 from pvegen.pve.collections import Collection, load_cluster_object_kinds
 from pvegen.pve.harmless import HIDDEN
 
+# Proxmox VE assigns these itself: the position of an HA rule in the list, and the conntrack zone of a dedicated VRF.
+_ASSIGNED_OPTIONS = ("order", "ct-zone")
+
 
 def import_table(context: ImportContext) -> Notes:
     """Add the objects that pve/collections.toml defines."""
@@ -79,11 +82,12 @@ def _explain_obstacle(collection: Collection, section: Section) -> str | None:
 
 
 def _list_unknown_options(collection: Collection, section: Section) -> list[str]:
-    """Return the options that have no key, or whose value is hidden. `order` only sorts the list of HA rules."""
+    """Return the options that have no key, or whose value is hidden."""
     return [
         option
         for option, text in dict(section.options).items()
-        if option not in (*collection.secret_options, "order") and (option not in collection.keys or text == HIDDEN)
+        if option not in (*collection.secret_options, *_ASSIGNED_OPTIONS)
+        and (option not in collection.keys or text == HIDDEN)
     ]
 
 
@@ -109,7 +113,7 @@ def _convert_section_to_table(collection: Collection, section: Section) -> Impor
         if option in collection.keys and collection.keys[option].is_repeated and text != HIDDEN:
             assert isinstance(model.KEYS[option].kind, ListOf)
             imported.table.setdefault(option, []).append(text)
-        elif not _follows_guest(collection, option, text):
+        elif option != "ct-zone" and not _follows_guest(collection, option, text):
             import_option(imported, model.KEYS, {name: name for name in collection.keys}, option, text)
     return imported
 

@@ -47,7 +47,7 @@ class CollectionRules(PullRules):
         """Return a value in the form in which it is compared. None makes it equal to a missing key."""
         if key == "state" and value in _GUEST_STATES:
             return None
-        if key in ("map", "dhcp-range"):
+        if key in ("map", "dhcp-range", "route"):
             return frozenset(value.split(","))
         # Proxmox VE omits the priority 0 of a node.
         return value.removesuffix(":0") if key == "nodes" else value

@@ -49,6 +49,9 @@ FURTHER_KEYS = {
         'bgp-mode = "internal"\npeer-group-name = "VTEP"\nroute-map-in = "a"\nroute-map-out = "b"\nnodes = ["pve1"]\n'
     ),
     'type = "evpn"\nzone = "evpn"\n': 'secondary-controllers = ["evpn"]\n',
+    'type = "simple"\nzone = "simple"\n': "dedicated-vrf = true\n",
+    'comment = "To the second room"\n': "skip-freeze-fs = true\n",
+    "next_id_upper = 2000\n": "next_id_unique = true\nnext_id_enforce = true\n",
 }
 for line, keys in FURTHER_KEYS.items():
     WITH_CLUSTER_TABLES = WITH_CLUSTER_TABLES.replace(line, line + keys, 1)
@@ -91,6 +94,8 @@ WITH_STORAGES = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"
     f'[[storage.download]]\nurl = "http://10.0.0.9/a.iso"\nfilename = "b.iso"\nsha256 = "{"a" * 64}"\n'
     '[[storage]]\nid = "san"\ntype = "zfs"\nportal = "10.0.0.9"\ntarget = "iqn.2004-05.org.example:disks"\n'
     'pool = "tank"\niscsiprovider = "iet"\nblocksize = "16k"\n'
+    '[[storage]]\nid = "array"\ntype = "nvmeof"\nportals = ["10.0.0.9"]\nsubsysnqn = "nqn.2014-08.org.example:a"\n'
+    '[[sdn.zone]]\nzone = "red"\ntype = "simple"\ndedicated_vrf = true\nroute = ["prefix=10.2.0.0/16,iface=web"]\n'
 )
 WITH_PACKAGES = workstation.describe_small_cluster(target="alt-p11", nodes=["pve1"]) + (
     '[[packages.repository]]\nname = "own"\nurl = "http://10.0.0.9/own"\nsigner = "p11"\n'

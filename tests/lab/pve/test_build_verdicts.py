@@ -136,15 +136,19 @@ def test_the_same_nvme_portals_are_rejected() -> None:
     assert [is_valid_for_value_type(NVME_PORTAL, portal) for portal in portals] == verdicts
 
 
-@pytest.mark.parametrize(
-    ("table", "plugin", "key"),
-    [
-        ('[[sdn.zone]]\nzone = "red"\ntype = "simple"\n[[sdn.vnet]]\nvnet = "web"\nzone = "red"', "VnetPlugin", "alias"),
-        ('[[sdn.controller]]\ncontroller = "isispve1"\ntype = "isis"\nnode = "pve1"\nisis-ifaces = ["eth1"]\n'
-         'isis-net = "49.0001.1921.6800.1002.00"', "Controllers::IsisPlugin", "isis-domain"),
-    ],
-)  # fmt: skip
-def test_the_same_characters_are_rejected_in_sdn_names(table: str, plugin: str, key: str) -> None:
+SDN_NAMES = {
+    "alias": ("VnetPlugin", '[[sdn.zone]]\nzone = "red"\ntype = "simple"\n[[sdn.vnet]]\nvnet = "web"\nzone = "red"'),
+    "isis-domain": (
+        "Controllers::IsisPlugin",
+        '[[sdn.controller]]\ncontroller = "isispve1"\ntype = "isis"\nnode = "pve1"\nisis-ifaces = ["eth1"]\n'
+        'isis-net = "49.0001.1921.6800.1002.00"',
+    ),
+}
+
+
+@pytest.mark.parametrize("key", SDN_NAMES)
+def test_the_same_characters_are_rejected_in_sdn_names(key: str) -> None:
+    plugin, table = SDN_NAMES[key]
     names = [f"a{chr(code)}b" for code in range(32, 127)]
     module = f"PVE::Network::SDN::{plugin}"
     verdicts = judge_formats(f"PVE::Network::SDN {module}", f'{module}->properties()->{{"{key}"}}', names)

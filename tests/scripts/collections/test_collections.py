@@ -95,7 +95,7 @@ def member(request: pytest.FixtureRequest) -> Iterator[Nodes]:
             ).check()
         else:
             # The newest options need a later version than that of the mocks.
-            box.run("sed -i 's/^pve-manager .*/pve-manager 9.2.11/' /var/lib/standin/packages").check()
+            box.run("sed -i 's/^pve-manager .*/pve-manager 9.2.34/' /var/lib/standin/packages").check()
         reconfigure(box, "nodelist {\n", f"nodelist {{\n{ABSENT}")
         yield nodes
 

@@ -92,3 +92,12 @@ def test_a_dhcp_range_has_the_form_that_proxmox_accepts(text: str, errors: list[
         list_errors(f'{tables}[[sdn.subnet]]\nsubnet = "10.1.0.0/24"\nvnet = "web"\ndhcp_range = ["{text}"]\n')
         == errors
     )
+
+
+def test_a_zone_with_a_dedicated_vrf_is_imported_without_its_conntrack_zone() -> None:
+    route = "iface=eth1,prefix=0.0.0.0/0,via=10.1.0.254"
+    data, text = import_sections(("sdn/zones.cfg", "simple: red", "ct-zone 1", "dedicated-vrf 1", f"route {route}"))
+    assert data["sdn"]["zone"] == [{"zone": "red", "type": "simple", "dedicated_vrf": True, "route": [route]}]
+    assert "ct-zone" not in text
+    view = load_description_text("x", text).view
+    assert view and "frr-pythontools" in plan_object_group("sdn", view, get_builtin_targets().load("pve-9"))["packages"]
