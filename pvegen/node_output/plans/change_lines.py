@@ -1,6 +1,6 @@
 """Writes a planned change as the commands and diffs that an administrator would use for it.
 
-Apart from its diff, a change has details of the form "WORD TEXT" (docs/reference/plans.md):
+Apart from its diff, a change has details of the form "WORD TEXT" (docs/reference/formats.md):
 
 - run, may-run, call: a command, a conditional command, or a function of the script;
 - link, mode, owner: the attributes of a file;

@@ -225,7 +225,7 @@ def test_a_site_can_commit_only_the_parts(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("options", [[], ["--parts-only"]], ids=["default", "parts only"])
 def test_a_build_prints_two_lines_and_the_reference_lists_its_files(tmp_path: Path, options: list[str]) -> None:
-    page = (workstation.ROOT / "docs/reference/build.md").read_text("utf-8")
+    page = (workstation.ROOT / "docs/reference/formats.md").read_text("utf-8")
     qdevice = workstation.describe_small_cluster("two", "pve-9", ["pve1", "pve2"]) + '[qdevice]\naddress = "10.0.0.9"\n'
     for name, description in {"two": qdevice, "small": DESCRIPTION}.items():
         (tmp_path / "cluster.toml").write_text(description)
