@@ -90,13 +90,17 @@ function match_entries(    i, number, key) {
 # An undescribed rule stays after the described rules that are before it now. A new rule directly follows its described
 # predecessor, so that it takes effect before an older version of itself, unless it takes a deleted rule's place.
 # A new "GROUP pvegen-allow" follows all rules.
-function merge_in_order(    i, last, followers, numbers, count, at, has_rules, leading, deleted) {
+function merge_in_order(    i, last, followers, numbers, count, at, has_rules, leading, deleted, placed) {
     leading = count_harmless_leaders()
     for (i = 1; i <= Size[Have]; i++) {
         if (Key[Have, i] != "") Position[Have, i] = RuleCount[Have]++
         if (i == 1 || (Have, i - 1) in Match) deleted = find_deleted_rule(i)
         if (i <= leading) {
-            put_undescribed(i, 0)
+            if ((Have, i) in Match) {
+                placed = last = Match[Have, i]
+                Position[Want, placed] = RuleCount[Want] + 0
+                put_described(placed, i)
+            } else put_undescribed(i, 0)
             continue
         }
         if ((Have, i) in Match) {
@@ -111,18 +115,21 @@ function merge_in_order(    i, last, followers, numbers, count, at, has_rules, l
     }
     for (at = 0; at <= Size[Want]; at++) {
         Position[Want, at] = RuleCount[Want] + 0
-        if (at || Want in HasOwnGroup) put_described(at, (Want, at) in Match ? Match[Want, at] : 0)
+        if (at ? at > placed + 0 : Want in HasOwnGroup) put_described(at, (Want, at) in Match ? Match[Want, at] : 0)
         count = split(followers[at], numbers, " ")
         for (i = 1; i <= count; i++) put_undescribed(numbers[i], at + 1)
     }
 }
 
 # Returns the number of entries before "GROUP pvegen" if all may stay there, and otherwise 0. The web interface adds
-# each new rule at the top.
-function count_harmless_leaders(    i) {
+# each new rule at the top. A described one may stay if it is in the described order, and cannot block that group.
+function count_harmless_leaders(    i, number) {
     if (!((Want, 0) in Match)) return 0
     for (i = 1; i < Match[Want, 0]; i++)
-        if ((Have, i) in Match || Key[Have, i] != "" && find_precedence(Have SUBSEP i, 0) == "overrides") return 0
+        if ((Have, i) in Match) {
+            if (Match[Have, i] != ++number || is_own_rule(Want SUBSEP number)) return 0
+            if (may_block(Want SUBSEP number, Want SUBSEP 0)) return 0
+        } else if (Key[Have, i] != "" && find_precedence(Have SUBSEP i, 0) == "overrides") return 0
     return i - 1
 }
 

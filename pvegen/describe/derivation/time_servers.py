@@ -46,14 +46,17 @@ def find_server_node(view: View, server: str) -> NodeView | None:
 
 
 def list_client_addresses(view: View) -> list[IPAddress]:
-    """Return the described addresses that a node's query to a serving node can come from."""
+    """Return the described addresses that a node's query to a serving node can come from.
+
+    They are sorted, so that another order of the nodes does not restart the time service.
+    """
     clients: list[IPAddress] = []
     for server in view.description.time.servers:
         if serving_node := find_server_node(view, server):
             destination = _resolve(view, server) or serving_node.host_address
             for node in view.nodes:
                 clients += _list_source_addresses(node, destination)
-    return list(dict.fromkeys(clients))
+    return sorted(set(clients), key=lambda address: (address.version, address))
 
 
 def _list_source_addresses(node: NodeView, destination: IPAddress | None) -> list[IPAddress]:

@@ -162,7 +162,7 @@ class Packages(Table):
         kinds_cluster.SOURCE,
         'The Ceph repository, in the same format as `proxmox`. "enterprise" and "no-subscription" need `ceph_release`.',
         applied_to=_FILES + "ceph.list` or `.sources`",
-        example='"http://10.0.0.9/debian/ceph-squid"',
+        example='"http://10.0.0.9/debian/ceph-tentacle"',
         default=None,
         unmanaged=True,
     )
@@ -171,7 +171,7 @@ class Packages(Table):
         kinds_cluster.CEPH_RELEASE,
         "The Ceph release that the cluster runs or will run.",
         applied_to=_FILES + "ceph.list` or `.sources`",
-        example='"squid"',
+        example='"tentacle"',
         default=None,
     )
     system: str | None = declare_toml_key(

@@ -7,13 +7,14 @@ from pathlib import Path
 
 import pytest
 from helpers.account_support import format_table
-from helpers.dead_cluster_support import render_script
+from helpers.dead_cluster_support import SCHEDULED_COPIES, render_script
 from scripts.plan_support import apply_plan, make_plan
 
-from lab import real
+from lab import addons, real
 from lab.cluster import Lab
 from lab.descriptions import description
 from lab.sdn_support import enable_sdn_reload
+from lab.updating import offer_packages
 
 pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.xdist_group("version-9-3")]
 
@@ -80,9 +81,10 @@ def test_a_vnet_takes_only_its_described_permissions_to_another_zone(nodes: Lab)
 
 def test_only_a_zone_that_exists_needs_its_dhcp_server(nodes: Lab) -> None:
     node = nodes["pve1"]
-    if not node.exists("/usr/sbin/dnsmasq"):
-        pytest.skip("needs dnsmasq")
-    node.run("systemctl disable --now dnsmasq").check()
+    root = real.find_root()
+    assert root
+    offer_packages(node, *addons.download_packages(root.path, ["dnsmasq"]))
+    node.run("apt-get update && apt-get -y install dnsmasq && systemctl disable --now dnsmasq", timeout=300).check()
     tables = format_table("[[sdn.zone]]", zone="lab", type="simple", ipam="pve", dhcp="dnsmasq", nodes=["pve1"])
     tables += format_table("[[sdn.vnet]]", vnet="labnet", zone="lab")
     tables += format_table("[[sdn.subnet]]", subnet="10.9.0.0/24", vnet="labnet", gateway="10.9.0.1")
@@ -118,7 +120,7 @@ def test_postfix_gets_new_and_restored_dns_servers(nodes: Lab) -> None:
 
 def test_a_copy_from_before_a_ca_rotation_is_restored(nodes: Lab, tmp_path: Path) -> None:
     node, date = nodes["pve1"], "2026-12-01T000000Z"
-    node.put("/root/dead_cluster.sh", render_script(tmp_path, ["pve1"], ""))
+    node.put("/root/dead_cluster.sh", render_script(tmp_path, ["pve1"], SCHEDULED_COPIES))
     folder = f"/var/lib/pvegen/small/copies/{date}"
     node.run("echo 'name: web' >/etc/pve/qemu-server/100.conf").check()
     node.run(f"mkdir -p {folder} && sqlite3 /var/lib/pve-cluster/config.db '.backup {folder}/config.db'").check()

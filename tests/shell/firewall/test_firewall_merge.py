@@ -107,6 +107,26 @@ def test_rules_for_different_interfaces_do_not_overlap() -> None:
     assert "overrides" in merge(rules.format(""), rules.format("IN ACCEPT -i vmbr0;"))
 
 
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize(
+    ("described", "present", "stays"),
+    [
+        ([WEB, TELNET], [WEB, "GROUP pvegen", TELNET], True),
+        ([WEB, TELNET], [WEB, TELNET, "GROUP pvegen", OTHER], True),
+        ([TELNET, WEB], [WEB, "GROUP pvegen", TELNET], False),
+        (["IN DROP -source 10.9.0.1"], ["IN DROP -source 10.9.0.1", "GROUP pvegen"], False),
+        (["IN DROP"], ["|IN DROP", "GROUP pvegen"], False),
+    ],
+    ids=["one", "two", "other order", "blocking", "enabled now"],
+)
+def test_a_pulled_rule_stays_at_the_top_unless_it_can_block_the_own_group(
+    described: list[str], present: list[str], stays: bool, awk: str
+) -> None:
+    found = merge(";".join([OWN, "[RULES]", *described]), ";".join(["[RULES]", *present, OWN]), awk=awk)
+    assert found["cluster"] == ["[RULES]", *(present if stays else ["GROUP pvegen", *described]), *OWN.split(";")]
+    assert ("change" not in found) == stays
+
+
 def test_a_new_blocking_rule_is_put_before_a_rule_that_was_harmless_at_the_top() -> None:
     found = merge(f"{OWN};[RULES];IN DROP", f"[RULES];{WEB};GROUP pvegen;{OWN}")
     assert found["cluster"][:4] == ["[RULES]", "GROUP pvegen", "IN DROP", WEB] and "shadowed" in found

@@ -27,7 +27,8 @@ def describe_format_3(*ports: str) -> str:
 def test_an_address_that_was_blocked_at_the_top_stays_blocked(described: str, awk: str) -> None:
     wanted = f"{describe_format_3(PORT)};[group pvegen];{OWN};[RULES];{described}"
     present = f"[RULES];{BLOCK};GROUP pvegen;GROUP pvegen-allow;[group pvegen];{OWN};[group pvegen-allow];{PORT}"
-    assert merge(wanted, present, awk=awk)["cluster"][:4] == ["[RULES]", "GROUP pvegen", BLOCK, "GROUP pvegen-allow"]
+    top = [BLOCK, "GROUP pvegen"] if described else ["GROUP pvegen", BLOCK]
+    assert merge(wanted, present, awk=awk)["cluster"][:4] == ["[RULES]", *top, "GROUP pvegen-allow"]
 
 
 def test_the_first_allowed_port_follows_all_rules_and_the_last_one_takes_its_group_along() -> None:

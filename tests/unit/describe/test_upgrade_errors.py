@@ -32,7 +32,8 @@ packages = { install = ["dnsmasq"] }
 values = { greeting = "This is {{ node.name }}" }
 sdn.zone = [{ zone = "lab", type = "simple", dhcp = "dnsmasq", ipam = "pve" }]
 sdn.vnet = [{ vnet = "web", zone = "lab" }]
-acl = [{ path = "/sdn/zones/old/web", roles = ["PVESDNUser"], users = ["root@pam"] }]
+acl = [{ path = "/sdn/zones/old/web", roles = ["PVESDNUser"], groups = ["staff"] }]
+group = [{ name = "staff" }]
 service = [{ name = "pve-notify-worker" }, { name = "pvestatd", state = "stopped" }]
 notifications.matcher = [{ name = "failures", match_severity = ["error", "warning"], target = ["mail-to-root"] }]
 step = [{ name = "setup", script = "step.sh" }]

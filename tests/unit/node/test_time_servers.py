@@ -18,10 +18,10 @@ LOCAL = ["local stratum 10 orphan", "rtcfile /var/lib/chrony/rtc", "rtcautotrim 
 RULES = ["IN ACCEPT -source +pvegen -p udp -dport 123", "OUT ACCEPT -dest +pvegen -p udp -dport 123"]
 
 
-def load(*servers: str, tables: str = "") -> View:
+def load(*servers: str, tables: str = "", numbers: tuple[int, ...] = (1, 2)) -> View:
     text = "format = 3\n" + format_table("[cluster]", name="site", target="pve-9", domain="example.org")
     text += format_table("[time]", servers=list(servers)) if servers else ""
-    for number in (1, 2):
+    for number in numbers:
         text += format_table("[[node]]", name=f"pve{number}", address=f"10.0.0.1{number}/24")
         text += format_table("[[node.interface]]", name="eth1", address=f"10.1.0.1{number}/24")
     loaded = load_description_text("cluster.toml", text + tables)
@@ -44,6 +44,10 @@ def test_only_the_named_node_serves(server: str) -> None:
     assert list_directives(view) == [[*ALLOW, *LOCAL], []]
     assert list_ntp_rules(view) == RULES
     assert list_configured_servers(view) == ["10.0.0.11"]
+
+
+def test_the_order_of_the_nodes_does_not_change_the_directives() -> None:
+    assert list_directives(load("pve1", numbers=(2, 1))) == [[], [*ALLOW, *LOCAL]]
 
 
 def test_no_own_clock_is_served_beside_an_external_server() -> None:

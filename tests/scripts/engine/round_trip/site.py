@@ -48,6 +48,7 @@ _KERNEL_PATHS = {
 _REPOSITORIES = (
     ("debian/pve", "trixie", "pve-no-subscription"),
     ("debian/ceph-squid", "trixie", "no-subscription"),
+    ("debian/ceph-tentacle", "trixie", "no-subscription"),
     ("debian", "trixie", "main"),
     ("debian", "trixie-updates", "main"),
     ("debian", "trixie-security", "main"),
