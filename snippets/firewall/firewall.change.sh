@@ -86,7 +86,7 @@ try_firewall() {
             return 0
         fi
     fi
-    lost_members=$(describe_lost_members) # after the revert they may be back
+    lost_members=$(print_lost_members) # after the revert they may be back
     # After a confirmation, "pending" is gone. This then does nothing, and the merged files stay.
     request_firewall_revert
     if ! wait_for {{ m("firewall.reverted") }} 120 is_firewall_trial_over; then
@@ -100,8 +100,8 @@ try_firewall() {
     return 1
 }
 
-# describe_lost_members: prints a sentence and a space if members have gone offline since the trial began.
-describe_lost_members() {
+# print_lost_members: prints a sentence and a space if members have gone offline since the trial began.
+print_lost_members() {
     lost_names=$(list_member_nodes offline | while read -r offline_peer; do
         if is_word "$offline_peer" "$guarded_nodes"; then printf '%s\n' "$offline_peer"; fi
     done | paste -s -d ' ' -)
@@ -114,7 +114,7 @@ describe_lost_members() {
 prepare_firewall_login_test() {
     not_running=$(makes=yes list_failing_nodes 'systemctl is-active pve-firewall' 255)
     if [ -n "$not_running" ]; then stop {{ m("firewall.off", nodes=v("${not_running% }")) }} {{ m("firewall.off_do") }}; fi
-    for_each_line note "$(describe_nftables_risk | sed 's/^/also: /')"
+    report_nftables_risk
     if is_firewall_confirmed_here; then find_member_logins; fi
 }
 

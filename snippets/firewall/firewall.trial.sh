@@ -25,16 +25,17 @@ needs_firewall_trial() {
 # warn_of_firewall_trial: gives check, and so a plan, the limits of the trial of the merged files.
 warn_of_firewall_trial() {
     if ! is_checking || is_cluster_state_unknown || ! needs_firewall_trial; then return 0; fi
-    for_each_line note_warning "$(describe_nftables_risk)"
+    report_nftables_risk
     offline_peers=$(list_member_nodes offline | paste -s -d ' ' -)
     if [ -n "$offline_peers" ]; then note_warning {{ m("firewall.unguarded", nodes=v("$offline_peers")) }}; fi
 }
 
-# describe_nftables_risk: prints a sentence if a node's guard could not let corosync past the new rules.
-describe_nftables_risk() {
+# report_nftables_risk: names the nodes whose guard could not let corosync past the new rules.
+report_nftables_risk() {
     nftables=$(list_nftables_nodes)
     if [ -z "$nftables" ]; then return 0; fi
-    printf '%s %s\n' {{ m("firewall.nftables", nodes=v("$nftables")) }} {{ m("firewall.nftables_do") }}
+    set -- {{ m("firewall.nftables", nodes=v("$nftables")) }}' '{{ m("firewall.nftables_do") }}
+    if is_checking; then note_warning "$1"; else note "also: $1"; fi
 }
 
 # can_confirm_firewall: returns whether a person or "pvegen run" follows this run, and can open a new login.
