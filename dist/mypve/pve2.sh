@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='288c4fa015e4d40137443acb14a006564f0a94c6dc82f5a35c5c545676d816a7'
+digest='258f7db20f7ebaaaaad874133e84eb9de8cadaffcf65df09bf727171cc5ec345'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6659,7 +6659,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 98c513bcb8156ce8fac2fd4f4dc508917abdd13e29dd013a0a99465b8418c83c
+# RUNTIME 0.17.0 etcnet d25248e0ecd9a58ac1797243c120c4b5b43159d86148a0a6a3f84705a5079c64
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14078,8 +14078,8 @@ print_rollback_items() {
 # shellcheck disable=SC2016 # awk text
 awk_console_plans='
 # --- console/plans.awk
-# Formats plan files (docs/reference/formats.md) for the console. A change or remark that reads the same on several nodes
-# is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
+# Formats plan files (docs/reference/formats.md) for the console. A change or remark that reads the same on several
+# nodes is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
 # The environment has the texts, as text_NAME, and as automated_command the command of a manual task that the caller
 # will do itself. Only the marks of a change decide its section.
 #

@@ -1,5 +1,5 @@
-# Formats plan files (docs/reference/formats.md) for the console. A change or remark that reads the same on several nodes
-# is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
+# Formats plan files (docs/reference/formats.md) for the console. A change or remark that reads the same on several
+# nodes is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
 # The environment has the texts, as text_NAME, and as automated_command the command of a manual task that the caller
 # will do itself. Only the marks of a change decide its section.
 #

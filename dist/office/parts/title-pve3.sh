@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='22fd761460a89a41244522352e683145cb8c3869d51c27f9968307be1f46f00c'
+digest='84ab3b2db3f942bc5ed12a36f15e0959dca8c8a7cd2091da9890825dcb72734e'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
