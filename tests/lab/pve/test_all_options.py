@@ -72,13 +72,10 @@ def test_all_options_are_applied_once_changed_and_imported() -> None:
 
         check_encryption_keys(nodes, head)
 
-        facts = parse_facts("pve1", node.run(PROBE, timeout=120).check().stdout.encode())
-        data, notes = import_cluster([facts], get_builtin_targets())
-        text = commented_toml.dump_commented_toml(data, notes)
+        text = import_text(nodes)
         assert "S0VZ" not in text and text.count("encrypt = true") == 2
-        lines = {line.partition(" = ")[0] for line in text.splitlines()}
-        assert {key for options in load_options().values() for key in options} <= lines, text
-        assert data["datacenter"]["consent_text"] == tomllib.loads(TABLES)["datacenter"]["consent_text"]
+        assert {key for options in load_options().values() for key in options} <= list_key_names(text), text
+        assert tomllib.loads(text)["datacenter"]["consent_text"] == tomllib.loads(TABLES)["datacenter"]["consent_text"]
         nodes.rebuild(text)
         assert_nothing_to_do(nodes, "check", "verify")
 
@@ -117,7 +114,6 @@ notification_mode = "none"
 [[sdn.zone]]
 zone = "red"
 type = "simple"
-dedicated_vrf = true
 [[acl]]
 path = "/nodes/pve1/certificates"
 roles = ["PVEAuditor"]
@@ -135,6 +131,23 @@ subsysnqn = "nqn.2014-08.org.example:disks"
 fast_io_fail_tmo = 30
 disable = true
 """
+VRF = """\
+[[sdn.zone]]
+zone = "blue"
+type = "simple"
+dedicated_vrf = true
+route = ["prefix=10.2.0.0/16,via=10.1.0.254", "prefix=10.3.0.0/16,iface=web,distance=5"]
+"""
+FRR = "Package: frr-pythontools\nStatus: install ok installed\nArchitecture: all\nVersion: 10\nMaintainer: -\nDescription: -"
+
+
+def import_text(nodes: Lab) -> str:
+    facts = parse_facts("pve1", nodes["pve1"].run(PROBE, timeout=120).check().stdout.encode())
+    return commented_toml.dump_commented_toml(*import_cluster([facts], get_builtin_targets()))
+
+
+def list_key_names(text: str) -> set[str]:
+    return {line.partition(" = ")[0] for line in text.splitlines()}
 
 
 def format_expiry(days: int) -> str:
@@ -171,9 +184,9 @@ def test_the_values_of_9_3_are_applied_guarded_imported_and_deleted() -> None:
 
         node.run("pvesh create /cluster/sdn/vnets --vnet web --zone red && pvesh set /cluster/sdn").check()
         node.run("pvesh create /pools --poolid web && pvesh set /pools/web --network vnet/red/web").check()
-        facts = parse_facts("pve1", node.run(PROBE, timeout=120).check().stdout.encode())
-        text = commented_toml.dump_commented_toml(*import_cluster([facts], get_builtin_targets()))
-        assert set(tables.splitlines()) - set(text.splitlines()) == set(), text
+        text = import_text(nodes)
+        assert list_key_names(tables) <= list_key_names(text), text
+        assert all(f'"{value}"' in text for value in ("vm-vol", "100m", "none", "/nodes/pve1/certificates")), text
         assert "vnet/red/web" in text and "credential" not in text
 
         # A deleted key that relaxes the policy is reset. The others stay unless they are unset.
@@ -187,6 +200,24 @@ def test_the_values_of_9_3_are_applied_guarded_imported_and_deleted() -> None:
         assert "disallow-expiry-extension=1" in options and "unique=1" in options
         assert "default-to-max-lifetime=1" not in options and "31536000" not in options
         assert "nvmeof" not in node.read("/etc/pve/storage.cfg")
+
+        check_zone_with_vrf(nodes, head)
+
+
+def check_zone_with_vrf(nodes: Lab, head: str) -> None:
+    """The zone is only configured. Its activation would need FRR, and a kernel with VRFs."""
+    node = nodes["pve1"]
+    node.run(f"printf '\\n%s\\n' '{FRR}' >>/var/lib/dpkg/status").check()
+    for tables in (VRF, VRF.replace("distance=5", "distance=6")):
+        nodes.rebuild(head + tables)
+        nodes.call("pve1", "apply", "--only", "sdn").expect(0)
+        nodes.call("pve1", "check", "--only", "sdn").expect(0)
+    zone = next(zone for zone in tomllib.loads(import_text(nodes))["sdn"]["zone"] if zone["zone"] == "blue")
+    assert zone["dedicated_vrf"] and len(zone["route"]) == 2 and "distance=6" in str(zone["route"])
+
+    nodes.rebuild(head + VRF.partition("dedicated_vrf")[0] + 'unset = ["dedicated_vrf", "route"]\n')
+    nodes.call("pve1", "apply", "--only", "sdn").expect(0)
+    assert not re.search("vrf|route", node.read("/etc/pve/sdn/zones.cfg"))
 
 
 def check_encryption_keys(nodes: Lab, head: str) -> None:
