@@ -42,7 +42,7 @@ need_allowed_token() {
         need_failed {{ fault("token.extended", token=v("$policy_token_id")) }} \
             {{ m("token.extended_do", date=v("$policy_date"), command=v("pveum user token remove ${policy_token_id%!*} ${policy_token_id##*!}")) }}
     elif has_policy_part max-lifetime; then
-        latest_expiry=$(($(date +%s) + policy_part))
+        latest_expiry=$(($(date +%s) + $(get_policy_part max-lifetime)))
         if [ "$new_expiry" != 0 ] && [ "$new_expiry" -le "$latest_expiry" ]; then return 0; fi
         policy_date=$(format_expiry "$latest_expiry")
         need_failed {{ fault("token.lifetime", token=v("$policy_token_id")) }} \
@@ -52,10 +52,14 @@ need_allowed_token() {
     fi
 }
 
-# has_policy_part NAME: returns whether this part of $token_policy is on, and sets $policy_part to its last value.
+# get_policy_part NAME: prints the last value of this part of $token_policy.
+get_policy_part() {
+    printf '%s\n' "$token_policy" | tr , '\n' | sed -n "s/^ *$1=//p" | tail -n 1
+}
+
+# has_policy_part NAME: returns whether this part of $token_policy is on.
 has_policy_part() {
-    policy_part=$(printf '%s\n' "$token_policy" | tr , '\n' | sed -n "s/^ *$1=//p" | tail -n 1)
-    case $policy_part in '' | 0 | no | off | false) return 1 ;; *) return 0 ;; esac
+    case $(get_policy_part "$1") in '' | 0 | no | off | false) return 1 ;; *) return 0 ;; esac
 }
 
 # format_expiry SECONDS: prints the time as a value of the key expire.
