@@ -31,8 +31,6 @@ EXAMPLES = sorted({*(ROOT / "examples").glob("*.toml")} - {HOMELAB})
 """The examples that consist of one file, so that tests can copy them."""
 FIXTURES = sorted((ROOT / "tests" / "fixtures" / "descriptions").glob("*.toml"))
 DIST = ROOT / "dist"
-COMMITTED_EXAMPLES = [ROOT / "examples" / name for name in ("mypve.toml", "office.toml")]
-"""The examples whose builds are committed in dist/."""
 
 SMALL_TEMPLATE = """\
 format = 3

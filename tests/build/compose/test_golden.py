@@ -1,4 +1,4 @@
-"""The examples and their builds. dist/ has the wiki's example whole, and the parts of another, for reviewers to read."""
+"""The examples and their builds. dist/ has the wiki's example whole, for reviewers to read."""
 
 from __future__ import annotations
 
@@ -11,12 +11,10 @@ import pytest
 from helpers import workstation
 
 from pvegen import __version__
-from pvegen.build import build_clusters
+from pvegen.output.manifest import COMPLETE_MANIFEST, MANIFEST
 from pvegen.output.parts import REVIEW_NAMES
 
-RENEW_HINT = "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml examples/office.toml"
-
-OFFICE_FILES_OUTSIDE_GIT = {"pve1.sh", "pve2.sh", "pve3.sh", "runbook.html"}
+RENEW_HINT = "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml"
 
 # These warnings are intentional: the example reproduces the wiki's two nodes, which have no domain.
 EXPECTED_WARNINGS = {"mypve": ["PVE903"]}
@@ -43,25 +41,18 @@ def test_an_example_has_comments_and_its_build_command(path: Path) -> None:
 
 
 @pytest.mark.not_quick
-@pytest.mark.parametrize(("name", "ignored"), [("mypve", set()), ("office", OFFICE_FILES_OUTSIDE_GIT)])
-def test_dist_matches_a_fresh_build_of_the_examples(name: str, ignored: set[str], tmp_path: Path) -> None:
-    view = workstation.load_view(workstation.ROOT / "examples" / f"{name}.toml")
-    assert build_clusters([view], tmp_path, check=False, lint=False, snippets=None) == 0
-    fresh, committed = workstation.read_tree(tmp_path / name), workstation.read_tree(workstation.DIST / name)
-    assert [file for file in {*fresh, *committed} - ignored if fresh.get(file) != committed.get(file)] == [], RENEW_HINT
+def test_dist_matches_a_fresh_build_of_its_example() -> None:
+    fresh, committed = (
+        workstation.read_tree(dist / "mypve") for dist in (workstation.build_examples(), workstation.DIST)
+    )
+    assert [file for file in {*fresh, *committed} if fresh.get(file) != committed.get(file)] == [], RENEW_HINT
 
 
 @pytest.mark.not_quick
-def test_git_ignores_only_the_assembled_files_of_the_office_example() -> None:
-    built = {f"dist/office/{file}" for file in workstation.read_tree(workstation.build_examples() / "office")}
-    ignored = subprocess.check_output(["git", "check-ignore", *built], cwd=workstation.ROOT, text=True).split()
-    assert set(ignored) == {f"dist/office/{file}" for file in OFFICE_FILES_OUTSIDE_GIT}
-
-
-def test_every_folder_in_dist_has_an_example() -> None:
-    assert sorted(path.name for path in workstation.DIST.iterdir()) == sorted(
-        map(_read_cluster_name, workstation.COMMITTED_EXAMPLES)
-    ), RENEW_HINT
+def test_git_ignores_the_builds_of_the_other_examples() -> None:
+    built = {f"dist/{file}" for file in workstation.read_tree(workstation.build_examples())}
+    ignored = subprocess.check_output(["git", "check-ignore", "--no-index", *built], cwd=workstation.ROOT, text=True)
+    assert set(ignored.split()) == {file for file in built if not file.startswith("dist/mypve/")}
 
 
 @pytest.mark.not_quick
@@ -71,7 +62,8 @@ def test_the_checksums_and_the_manifest_match_the_built_files(path: Path) -> Non
     made = [file for file in folder.iterdir() if file.name not in ("SHA256SUMS", "manifest.toml", *REVIEW_NAMES)]
     files = {file.name: hashlib.sha256(file.read_bytes()).hexdigest() for file in made}
     assert (folder / "SHA256SUMS").read_text() == "".join(f"{files[name]}  {name}\n" for name in sorted(files))
-    manifest = tomllib.loads((folder / "manifest.toml").read_text())
+    commits_scripts = workstation.load_view(path).description.cluster.commit_scripts is not False
+    manifest = tomllib.loads((folder / (MANIFEST if commits_scripts else COMPLETE_MANIFEST)).read_text())
     listed = [*manifest["script"], *manifest["runbook"]]
     assert {one["file"]: one["sha256"] for one in listed} == files
     assert (manifest["format"], manifest["pvegen"], manifest["cluster"]) == (1, __version__, folder.name)

@@ -1,7 +1,0 @@
-# A summary of the steps of node pve1, which follow.
-step_names='host time bridge names ssh root-login services trust create manager datacenter health exclusive'
-# On a cluster member, rollback undoes only the files, and the units, of these steps.
-member_undoes_files='time'
-member_undoes_units='time'
-cluster_build='22fbe49e73541699' # the checksum of the cluster-wide settings
-
