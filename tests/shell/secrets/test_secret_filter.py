@@ -41,7 +41,7 @@ SECRET_LINES = [
     ("/etc/corosync/corosync.conf", f"  key: {SECRET}", "  (hidden)"),
     ("/etc/ipsec.secrets", f"10.0.0.1 10.0.0.2 : XAUTH {SECRET}", "(hidden)"),
     ("/etc/timezone", f"# login {SECRET}", "# (hidden)"),
-    ("/etc/motd", f"password = {SECRET}", "password = (hidden)"),
+    ("/etc/motd", f"password={SECRET}", "password=(hidden)"),
     ("/etc/site.conf", f"address {SECRET}", "(hidden)"),
 ]
 HARMLESS_LINES = [
