@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dc491750155fe613a2ca5acd389211e3f081359afe36862eb254ec5eb58538d0'
+digest='6946f4837c97bf58350c27a8b62acf2a2c9ee9ec172f38dd166f1c0ebe56ee32'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3333,7 +3333,7 @@ remove_file() {
 # ---------------------------------------------------------------------------
 # Whether HA can recover its guests. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health 53586337d93b8ca1895d3fa77cff85f216f643ca4c111ee096305412f6bc6f4f
+# CHAPTER ha-health bb0c17ddd0cedb69033d9115760b2ff1bdb85367f281989ff96c74c3c0202798
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
@@ -3411,7 +3411,7 @@ END
 # disabled (next_state_error in PVE::HA::Manager).
 report_ha_errors() {
     for failed_resource in $(read_ha_services | awk '$3 == "error" { print $1 }'); do
-        failed --fault "ha.error|sid=$failed_resource" "HA resource $failed_resource is in the error state, and HA no longer starts or recovers it" help "Find the cause in the guest's failed tasks, and fix it. Then clear the error: ha-manager set $failed_resource --state disabled. Wait until ha-manager status shows that state. If HA has moved the guest away from its disks, move it back as in docs/cluster.md. Then request the intended state, for example: ha-manager set $failed_resource --state started"
+        failed --fault "ha.error|sid=$failed_resource" "HA resource $failed_resource is in the error state, and HA no longer starts or recovers it" help "Find the cause in the guest's failed tasks, and fix it. Then clear the error: ha-manager set $failed_resource --state disabled. Wait until ha-manager status shows that state. If HA has moved the guest away from its disks, move it back as in docs/dead-cluster.md. Then request the intended state, for example: ha-manager set $failed_resource --state started"
     done
 }
 

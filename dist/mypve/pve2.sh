@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='258f7db20f7ebaaaaad874133e84eb9de8cadaffcf65df09bf727171cc5ec345'
+digest='c38c67ba4c7b0f1400a2367081be84021a843774dc6e038de56e3fd418982b10'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1860,7 +1860,7 @@ remove_file() {
 # ---------------------------------------------------------------------------
 # Whether HA can recover its guests. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health 53586337d93b8ca1895d3fa77cff85f216f643ca4c111ee096305412f6bc6f4f
+# CHAPTER ha-health bb0c17ddd0cedb69033d9115760b2ff1bdb85367f281989ff96c74c3c0202798
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
@@ -1938,7 +1938,7 @@ END
 # disabled (next_state_error in PVE::HA::Manager).
 report_ha_errors() {
     for failed_resource in $(read_ha_services | awk '$3 == "error" { print $1 }'); do
-        failed --fault "ha.error|sid=$failed_resource" "HA resource $failed_resource is in the error state, and HA no longer starts or recovers it" help "Find the cause in the guest's failed tasks, and fix it. Then clear the error: ha-manager set $failed_resource --state disabled. Wait until ha-manager status shows that state. If HA has moved the guest away from its disks, move it back as in docs/cluster.md. Then request the intended state, for example: ha-manager set $failed_resource --state started"
+        failed --fault "ha.error|sid=$failed_resource" "HA resource $failed_resource is in the error state, and HA no longer starts or recovers it" help "Find the cause in the guest's failed tasks, and fix it. Then clear the error: ha-manager set $failed_resource --state disabled. Wait until ha-manager status shows that state. If HA has moved the guest away from its disks, move it back as in docs/dead-cluster.md. Then request the intended state, for example: ha-manager set $failed_resource --state started"
     done
 }
 

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Whether HA can recover its guests. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health 53586337d93b8ca1895d3fa77cff85f216f643ca4c111ee096305412f6bc6f4f
+# CHAPTER ha-health bb0c17ddd0cedb69033d9115760b2ff1bdb85367f281989ff96c74c3c0202798
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
@@ -79,7 +79,7 @@ END
 # disabled (next_state_error in PVE::HA::Manager).
 report_ha_errors() {
     for failed_resource in $(read_ha_services | awk '$3 == "error" { print $1 }'); do
-        failed --fault "ha.error|sid=$failed_resource" "HA resource $failed_resource is in the error state, and HA no longer starts or recovers it" help "Find the cause in the guest's failed tasks, and fix it. Then clear the error: ha-manager set $failed_resource --state disabled. Wait until ha-manager status shows that state. If HA has moved the guest away from its disks, move it back as in docs/cluster.md. Then request the intended state, for example: ha-manager set $failed_resource --state started"
+        failed --fault "ha.error|sid=$failed_resource" "HA resource $failed_resource is in the error state, and HA no longer starts or recovers it" help "Find the cause in the guest's failed tasks, and fix it. Then clear the error: ha-manager set $failed_resource --state disabled. Wait until ha-manager status shows that state. If HA has moved the guest away from its disks, move it back as in docs/dead-cluster.md. Then request the intended state, for example: ha-manager set $failed_resource --state started"
     done
 }
 

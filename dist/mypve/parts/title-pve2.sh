@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='258f7db20f7ebaaaaad874133e84eb9de8cadaffcf65df09bf727171cc5ec345'
+digest='c38c67ba4c7b0f1400a2367081be84021a843774dc6e038de56e3fd418982b10'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
