@@ -180,7 +180,7 @@ def test_the_values_of_9_3_are_applied_guarded_imported_and_deleted() -> None:
         # Proxmox VE itself rejects both changes.
         later = int(datetime.now(UTC).timestamp()) + 60 * 86400
         assert "does not allow extending" in str(node.run(f"pveum user token modify root@pam ci --expire {later}"))
-        assert "fixed parameter" in str(node.run("pvesm set vmware --server 127.0.0.2"))
+        assert "Unknown option: server" in str(node.run("pvesm set vmware --server 127.0.0.2"))
 
         node.run("pvesh create /cluster/sdn/vnets --vnet web --zone red && pvesh set /cluster/sdn").check()
         node.run("pvesh create /pools --poolid web && pvesh set /pools/web --network vnet/red/web").check()
