@@ -31,7 +31,7 @@ web = { allow = ["203.0.113.0/24"], deny = ["127.0.0.0/8"] }
 packages = { install = ["dnsmasq"] }
 values = { greeting = "This is {{ node.name }}" }
 sdn.zone = [{ zone = "lab", type = "simple", dhcp = "dnsmasq", ipam = "pve" }]
-sdn.vnet = [{ vnet = "web", zone = "lab" }]
+sdn.vnet = [{ vnet = "web", zone = "lab", alias = "R&D" }]
 acl = [{ path = "/sdn/zones/old/web", roles = ["PVESDNUser"], groups = ["staff"] }]
 group = [{ name = "staff" }]
 service = [{ name = "pve-notify-worker" }, { name = "pvestatd", state = "stopped" }]
