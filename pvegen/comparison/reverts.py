@@ -6,14 +6,15 @@ refuses to run it without `--take-back` (see the shell function `need_newest`).
 
 import contextlib
 import subprocess
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from itertools import pairwise
+from itertools import batched, pairwise
 from pathlib import Path
 
 from pvegen.comparison.committed_folder import CommittedFolder
 from pvegen.comparison.compare import compare_clusters
+from pvegen.comparison.undone_changes import Settings, list_settings, may_be_undone, read_settings
 from pvegen.comparison.variants import list_leaf_keys
 from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View
@@ -21,18 +22,14 @@ from pvegen.describe.load import (
     list_included_files,
     load_description_text,
     load_unchecked_description,
-    load_unchecked_description_text,
 )
 from pvegen.describe.model.source_file import SourceFile
-from pvegen.describe.parsing.converter import SourceReader
 from pvegen.output.manifest import hash_description
-from pvegen.support.git import read_git_output, run_git
+from pvegen.support.git import read_git_output, read_objects, run_git
 from pvegen.targets import Targets, get_builtin_targets
 
 # How many commits of the description are searched.
 MAX_COMMITS = 20
-# A revert needs the replaced version, and the one that replaced it.
-_VERSIONS_IN_A_REVERT = 2
 
 
 @dataclass
@@ -41,7 +38,7 @@ class _Version:
 
     path: Path
     commit: str
-    settings: set[object]
+    settings: Settings
     targets: Targets
 
     @cached_property
@@ -64,16 +61,20 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
     """
     if nodes is not None and not nodes:
         return {}
-    history = _load_earlier_versions(Path(path), now, targets)
-    if len(history) < _VERSIONS_IN_A_REVERT:
+    file = Path(path)
+    files = [*list_description_files(file, now), *list_submodules(file, now)]
+    history = _list_versions(file, files, targets)
+    returns = list(_list_returns(history, read_settings(file.parent, files))) if history else []
+    if not returns:
         return {}
     if nodes is None:
-        previous = next((version.view for version in history if version.view), None)
+        views = (version.view for version in history)
+        previous = next((view for view in views if view and hash_description(view) != hash_description(now)), None)
         nodes = _list_changed_nodes(previous, now, targets) if previous else ()
 
     current = _plan_scripts_by_node(now, targets)
     reverted: dict[str, str] = {}
-    for earlier, later in _list_returns(history, now):
+    for earlier, later in returns:
         # A node that was not described in between has left the cluster, and returns as a new installation.
         for node in earlier.scripts.keys() & later.scripts.keys() & set(nodes):
             if earlier.scripts[node] == current[node] != later.scripts[node]:
@@ -86,27 +87,18 @@ def _list_changed_nodes(old: View, new: View, targets: Targets) -> Collection[st
     return compare_clusters(old, old_target, new, new_target).run
 
 
-def _list_returns(history: Sequence[_Version], now: View) -> Iterator[tuple[_Version, _Version]]:
-    """Yields each valid version with its valid successor, if the change between them has been undone in some part.
+def _list_returns(history: Sequence[_Version], present: Settings) -> Iterator[tuple[_Version, _Version]]:
+    """Yields each valid version with its valid successor, if the change between them may have been undone.
 
     Only then can a script have returned. This spares the checks and the scripts of most versions.
     """
-    present = _list_settings(now)
     has_returned = False
     for number, (later, earlier) in enumerate(pairwise(history)):
-        has_returned = has_returned or bool((earlier.settings ^ later.settings) - (earlier.settings ^ present))
+        has_returned = has_returned or may_be_undone(earlier.settings, later.settings, present)
         if has_returned and earlier.view:
             has_returned = False
             if successor := next((version for version in history[number::-1] if version.view), None):
                 yield earlier, successor
-
-
-def _list_settings(view: View) -> set[object]:
-    """Returns each value with its key, both with and without the positions of its entries, which may have moved."""
-    settings: set[object] = set()
-    for path, _, value in list_leaf_keys(view.description):
-        settings |= {(path, value), (tuple(part for part in path if isinstance(part, str)), value)}
-    return settings
 
 
 def find_later_change(path: Path, commit: str) -> str:
@@ -176,35 +168,25 @@ def list_submodules(path: Path, view: View) -> list[str]:
 
 def load_committed_description(path: Path, commit: str, targets: Targets) -> View | None:
     """Returns a description at a commit, or None if it is missing or invalid. Raises the errors of `run_git`."""
-    return _load_at_commit(
-        path, commit, lambda name, data, read: load_description_text(name, data, targets, read, as_baseline=True).view
-    )
-
-
-def _load_at_commit(path: Path, commit: str, load: Callable[[str, bytes, SourceReader], View | None]) -> View | None:
     shown = run_git(path.parent, "show", f"{commit}:./{path.name}")
     if shown.returncode:
         return None
-    return load(f"{commit}:{path}", shown.stdout, CommittedFolder(path.parent, commit).read_file)
+    read_source = CommittedFolder(path.parent, commit).read_file
+    return load_description_text(f"{commit}:{path}", shown.stdout, targets, read_source, as_baseline=True).view
 
 
 def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
     return {script.node: script for script in plan_node_scripts(view, targets.load(view.description.cluster.target))}
 
 
-def _load_earlier_versions(path: Path, now: View, targets: Targets) -> list[_Version]:
-    """Returns the readable committed versions before `now`, newest first. It stops if too few are left for a revert.
-
-    A commit also counts if it changes only an included file or a source file of the current description.
-    """
-    files = [*list_description_files(path, now), *list_submodules(path, now)]
-    versions: list[_Version] = []
+def _list_versions(path: Path, files: list[str], targets: Targets) -> list[_Version]:
+    """Returns the latest committed versions, newest first. A commit counts if it changes any of the files."""
     with contextlib.suppress(OSError, subprocess.TimeoutExpired):
         log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", *files)
         commits = log.stdout.decode().split()
-        while commits and len(versions) + len(commits) >= _VERSIONS_IN_A_REVERT:
-            commit = commits.pop(0)
-            view = _load_at_commit(path, commit, load_unchecked_description_text)
-            if view and (versions or hash_description(view) != hash_description(now)):
-                versions.append(_Version(path, commit, _list_settings(view), targets))
-    return versions
+        contents = read_objects(path.parent, [f"{commit}:./{name}" for commit in commits for name in files])
+        return [
+            _Version(path, commit, list_settings(zip(files, batch, strict=True)), targets)
+            for commit, batch in zip(commits, batched(contents, len(files), strict=True), strict=True)
+        ]
+    return []

@@ -62,17 +62,9 @@ def load_description(
 
 def load_unchecked_description(path: Path) -> View | None:
     """Read a description's values without the checks, which need its target. Return None if they cannot be read."""
-    return _load_unchecked(lambda: read_description_file(os.fspath(path)), DiskFolder(path.parent).read_file)
-
-
-def load_unchecked_description_text(name: str, data: bytes, read_source: SourceReader) -> View | None:
-    """Like `load_unchecked_description`, for the content of a file."""
-    return _load_unchecked(lambda: parse_description_bytes(name, data), read_source)
-
-
-def _load_unchecked(read: Callable[[], Read], read_source: SourceReader) -> View | None:
+    read_source = DiskFolder(path.parent).read_file
     try:
-        source, data, diagnostics = _add_included_files(read(), read_source)
+        source, data, diagnostics = _add_included_files(read_description_file(os.fspath(path)), read_source)
     except UnreadableDescription:
         return None
     converted = convert_to_description(source, data, None, read_source)

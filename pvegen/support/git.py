@@ -3,6 +3,7 @@
 import io
 import os
 import subprocess
+from collections.abc import Collection, Iterator
 from pathlib import Path
 
 # Git sets these for hooks. They may name another repository, or be relative to another folder.
@@ -49,16 +50,21 @@ def read_committed_folder(folder: Path, revision: str) -> dict[str, bytes]:
         fields, _, raw_path = entry.partition(b"\t")
         _, object_type, object_id = fields.split()
         if object_type == b"blob":
-            blob_ids[os.fsdecode(raw_path)] = object_id
+            blob_ids[os.fsdecode(raw_path)] = object_id.decode()
 
-    # Each answer is "ID TYPE SIZE<newline>CONTENT<newline>", or "ID missing<newline>" in a partial clone.
-    requests = b"".join(blob_id + b"\n" for blob_id in blob_ids.values())
-    answers = io.BytesIO(run_git(base, "cat-file", "--batch", stdin=requests).stdout)
     files = {}
-    for path in blob_ids:
-        header = answers.readline().split()
-        if len(header) != 3:
+    for path, content in zip(blob_ids, read_objects(base, blob_ids.values()), strict=True):
+        if content is None:
             raise OSError(f"the content of {path} at {revision} is not in this clone")
-        _, _, size = header
-        files[path] = answers.read(int(size) + 1)[:-1]
+        files[path] = content
     return files
+
+
+def read_objects(folder: Path, names: Collection[str]) -> Iterator[bytes | None]:
+    """Yields the content of each object, such as "HEAD:./file", or None if the clone lacks it. It runs git once."""
+    requests = b"".join(os.fsencode(name) + b"\n" for name in names)
+    answers = io.BytesIO(run_git(folder, "cat-file", "--batch", stdin=requests).stdout)
+    # Each answer is "ID TYPE SIZE<newline>CONTENT<newline>", or "NAME missing<newline>".
+    for _ in names:
+        size = answers.readline().rpartition(b" ")[2].strip()
+        yield answers.read(int(size) + 1)[:-1] if size.isdigit() else None

@@ -42,7 +42,7 @@ def write_fleet(folder: Path, count: int, nodes: int, node_prefix: str = "") -> 
 
 def commit_all(folder: Path) -> str:
     """Commits the folder, and returns the commit's short ID."""
-    git = ["git", "-C", str(folder), "-c", "user.name=Test", "-c", "user.email=test@example.org"]
+    git = ["git", "-C", str(folder), "-c", "user.name=Test", "-c", "user.email=test@example.org", "-c", "gc.auto=0"]
     for arguments in (["init", "-q"], ["add", "."], ["commit", "-q", "-m", "Change"]):
         subprocess.run([*git, *arguments], check=True)
     return subprocess.run([*git, "log", "-1", "--format=%h"], check=True, capture_output=True, text=True).stdout.strip()
