@@ -12,7 +12,10 @@ removal_sources={{ format_removal_sources() | lines }}
 # want_no_deleted_objects: ensures that no deleted object remains, and no undescribed one of an exclusive table.
 want_no_deleted_objects() {
     deleted_objects=''
-    if may_have_deleted_objects; then deleted_objects=$(list_deleted_objects); fi
+    if may_have_deleted_objects; then
+        prefetch_dropped_verdicts
+        deleted_objects=$(list_deleted_objects)
+    fi
     if [ -n "$exclusive_kinds$deleted_objects" ]; then
         want_exclusive
     elif [ "$phase" = want ] && in_its_cluster ''; then

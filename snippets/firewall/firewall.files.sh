@@ -38,8 +38,9 @@ merge_firewall() {
     if [ -s /etc/pve/ceph.conf ]; then vital_ports="$vital_ports 3300 6789 6800"; fi
     # The lines of an unread file would be missing from its new text.
     firewall_input=$(print_firewall_input) || stop {{ m("firewall.unreadable") }}
+    read_detected_network
     firewall_records=$(printf '%s\n' "$firewall_input" |
-        awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" -v LocalNetwork="$(get_detected_network)" \
+        awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" -v LocalNetwork="$detected_network" \
             "$awk_addresses$awk_firewall_model$awk_checksum$awk_firewall_merge") ||
         stop {{ m("firewall.unreadable") }}
 }
@@ -115,8 +116,9 @@ print_firewall_files() {
         if [ "$1" = merged ]; then
             list_firewall_records "text $printed_file" | sed 's/^/>/'
         else
+            printed_path=/etc/pve/$(get_firewall_path "$printed_file")
             # shellcheck disable=SC2016 # awk text
-            run_query awk '{ print ">" $0 }' "$(existing "/etc/pve/$(get_firewall_path "$printed_file")")" || return 1
+            [ ! -f "$printed_path" ] || run_query awk '{ print ">" $0 }' "$printed_path" || return 1
         fi
     done
 }

@@ -89,6 +89,7 @@ compare_rule_order() {
 
 # judge_rule_order NEEDED-PORTS <LINES: runs firewall/order.awk.
 judge_rule_order() {
-    awk -v NeededPorts="$1" -v LocalNetwork="$(get_detected_network)" \
+    read_detected_network
+    awk -v NeededPorts="$1" -v LocalNetwork="$detected_network" \
         "$awk_firewall_order$awk_addresses$awk_firewall_model" || echo 'closes '{{ m("firewall.unreadable") }}
 }

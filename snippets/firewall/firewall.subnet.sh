@@ -6,7 +6,8 @@ need_no_public_subnet() {
     if [ "$phase" != need ]; then return 0; fi
     read_firewall_state
     if [ "${3:-}" = unless-off ] && [ "$enabled" = 0 ]; then return 0; fi
-    own_subnet=$(get_detected_network)
+    read_detected_network
+    own_subnet=$detected_network
     case $own_subnet in
         *:*) ;;
         *) if ! is_word "$node" "$2"; then return 0; fi ;;

@@ -36,7 +36,8 @@ need_overlays_not_blocked() {
 # keeps_overlays_open DESCRIBED [unless-off]: returns whether the lines described so far cannot block VXLAN or a routing
 # protocol. DESCRIBED lists the SDN objects whose peers are described, as "zones/ID" or "controllers/ID".
 keeps_overlays_open() {
-    keeps_flows_open "$(list_overlay_flows "$1")" "${2:-}"
+    read_overlay_flows "$1"
+    keeps_flows_open "$overlay_flows" "${2:-}"
 }
 
 # keeps_flows_open FLOWS [unless-off]: returns whether the change lets the flows pass, and sets $actual to the missing
@@ -81,7 +82,8 @@ verify_open_traffic() {
     if [ -n "$missing_rules" ] && has_ceph_monitor && [ "$(echo "$member_nodes" | wc -w)" -gt 1 ]; then
         failed {{ fault("firewall.blocks_ceph") }} found "$missing_rules" help {{ m("firewall.ceph_do") }}
     fi
-    missing_rules=$(judge_flows present "$(list_overlay_flows '')" | list_blocked_rules | paste -s -d ';' -)
+    read_overlay_flows ''
+    missing_rules=$(judge_flows present "$overlay_flows" | list_blocked_rules | paste -s -d ';' -)
     if [ -n "$missing_rules" ]; then note "also: "{{ m("firewall.blocks_overlay", rules=v("$missing_rules")) }}; fi
 }
 
@@ -93,11 +95,12 @@ list_blocked_rules() {
 # judge_flows present|merged FLOWS: prints the output of firewall/flows.awk for that version of the files.
 judge_flows() {
     if [ -z "$2" ]; then return 0; fi
+    read_detected_network
     {
         printf '%s\n' "$2" | sed 's/^/@flow /'
         ip -o address show | awk '{ print "@address", $2, $4 }'
         print_firewall_files "$1"
-    } | awk -v OwnFile="node/$node" -v LocalNetwork="$(get_detected_network)" \
+    } | awk -v OwnFile="node/$node" -v LocalNetwork="$detected_network" \
         "$awk_firewall_flows$awk_addresses$awk_firewall_model" ||
         echo "limited $1 "{{ m("firewall.unreadable") }}
 }
@@ -153,6 +156,13 @@ list_ceph_peer_flows() {
         }' | sort -u
 }
 
+# read_overlay_flows DESCRIBED: sets $overlay_flows to the output of list_overlay_flows.
+read_overlay_flows() {
+    if has_answer overlay_flows && [ "$1" = "$described_overlays" ]; then return 0; fi
+    overlay_flows=$(list_overlay_flows "$1") described_overlays=$1
+    remember_answer overlay_flows
+}
+
 # list_overlay_flows DESCRIBED: prints the output of firewall/overlays.awk.
 list_overlay_flows() {
     {
@@ -165,6 +175,13 @@ list_overlay_flows() {
         ss -n -t state established '( sport = :179 or dport = :179 )' | sed 's/^/socket /'
         sed 's/^/raw /' /proc/net/raw /proc/net/raw6
     } 2>/dev/null | awk -v Node="$node" -v Described="$1" "$awk_addresses$awk_firewall_overlays" | sort -u
+}
+
+# read_detected_network: sets $detected_network to the output of get_detected_network.
+read_detected_network() {
+    if has_answer detected_network; then return 0; fi
+    detected_network=$(get_detected_network)
+    remember_answer detected_network
 }
 
 # get_detected_network: prints the subnet that Proxmox VE trusts unless the alias local_network exists. It is
@@ -182,8 +199,9 @@ print_management_access() {
     has_nftables='' all_nodes=''
     if [ "$1" = merged ]; then all_nodes=1; fi
     if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then has_nftables=1; fi
+    read_detected_network
     print_firewall_files "$1" | subnet_label={{ m("firewall.subnet") }} awk -v OwnFile="node/$node" \
-        -v AllNodes="$all_nodes" -v HasNftables="$has_nftables" -v LocalNetwork="$(get_detected_network)" \
+        -v AllNodes="$all_nodes" -v HasNftables="$has_nftables" -v LocalNetwork="$detected_network" \
         "$awk_addresses$awk_firewall_model$awk_firewall_access" |
         while read -r open_node open_ports open_sources; do
             if [ "$open_node" = - ]; then

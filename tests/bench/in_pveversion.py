@@ -43,6 +43,8 @@ name = "admins"
 """ + "".join(f'[[user]]\nname = "{name}@pam"\ngroups = ["admins"]\n' for name in ("anna", "ben", "carl"))
 # Like any update. From then on, pvedaemon's start no longer proves that the API loads.
 CHANGE_LIBRARY = "touch /usr/lib/*-linux-gnu"
+# pveversion takes twice as long with APT's package lists, which would flatter the result.
+REMOVE_LISTS = "rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin"
 # verify asks pvesm until pvestatd has reported after the last apply.
 HAS_REPORTED = """
 changed=$(stat -c %Y /var/log/pvegen/*.log)
@@ -55,7 +57,7 @@ def compare_with_last_release(node: Node, text: str) -> None:
     scripts = {"now": build(text)["pve1"], "then": build_with_release(LAST_RELEASE, text)["pve1"]}
     seconds: dict[tuple[str, str], list[float]] = defaultdict(list)
     unit = []
-    node.run(CHANGE_LIBRARY).check()
+    node.run(f"{CHANGE_LIBRARY} && {REMOVE_LISTS}").check()
     for _ in range(ROUNDS):
         for side, script in scripts.items():
             switch_to_script(node, script)
@@ -76,4 +78,6 @@ if __name__ == "__main__":
         sys.exit(__doc__)
     with Lab(description(real.get_target(), 3) + TABLES) as lab:
         lab.form()
+        # The script's own change of this option would wait for a confirmation.
+        lab["pve1"].run("pvesh set /cluster/firewall/options --enable 1", timeout=120).check()
         compare_with_last_release(lab["pve1"], lab.text)

@@ -32,7 +32,7 @@ def test_a_check_of_a_finished_node_runs_few_commands(target: str) -> None:
         assert sum(words[:2] == ["systemctl", "show"] for words in commands) == 1
 
 
-def test_verify_asks_once_for_the_storages_of_all_steps() -> None:
+def test_verify_asks_once_for_the_storages_and_the_record_of_all_steps() -> None:
     tables = format_pool_table("lvmthin", "thin-a", "a")
     tables += '[[storage]]\nid = "dumps"\ntype = "dir"\npath = "/srv/dumps"\ncontent = ["backup"]\n'
     tables += '[[backup]]\nid = "nightly"\nstorage = "dumps"\ntime = "21:00"\n'
@@ -44,5 +44,8 @@ def test_verify_asks_once_for_the_storages_of_all_steps() -> None:
         support.run(box, "check").expect(0)
         output = support.run(box, "verify").expect(0).stdout
         calls = [words for program in SLOW_PROGRAMS for words in box.calls(program)]
+        commands = trace_script(box, "verify").commands
+    assert sum("/etc/pve/pvegen-described" in words for words in commands if words[0] == "cat") == 1
+    assert sum("IsRunFinished=" in words for words in commands) == 1  # judge_dropped_objects
     assert calls == [["pvesm", "status"]]
     assert all(f"storage {name} is active" in output for name in ("thin-a", "dumps"))

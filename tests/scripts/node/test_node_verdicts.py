@@ -46,7 +46,9 @@ def test_an_api_that_no_longer_loads_fails_verify(nodes: Nodes) -> None:
     damage = "mv /usr/bin/pvesh /root/pvesh; ln -s /bin/false /usr/bin/pvesh"
     with inject_drift(box, damage, "mv /root/pvesh /usr/bin/pvesh"):
         assert verify_step(nodes, "manager").expect(1).failure_ids == ["manager.loads"]
-    verify_step(nodes, "manager").expect(0)
+    for _ in range(2):
+        verify_step(nodes, "manager").expect(0)
+    assert box.calls("pvesh") == [["pvesh", "get", "/version"]]
 
 
 @pytest.mark.weekly
