@@ -20,6 +20,7 @@ from lab import real
 from lab.cluster import Lab
 from lab.descriptions import description
 from lab.node import Node
+from lab.storage_reports import wait_for_new_report
 from member import measure_command, switch_to_script
 from run import print_ratio
 from scripts.support import PLACE, build
@@ -45,11 +46,6 @@ name = "admins"
 CHANGE_LIBRARY = "touch /usr/lib/*-linux-gnu"
 # pveversion takes twice as long with APT's package lists, which would flatter the result.
 REMOVE_LISTS = "rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin"
-# verify asks pvesm until pvestatd has reported after the last apply.
-HAS_REPORTED = """
-changed=$(stat -c %Y /var/log/pvegen/*.log)
-grep "/$(hostname)/dumps:" /etc/pve/.rrd | awk -F : -v changed="$changed" '$2 > changed + 0' | grep -q .
-"""
 
 
 def compare_with_last_release(node: Node, text: str) -> None:
@@ -62,7 +58,7 @@ def compare_with_last_release(node: Node, text: str) -> None:
         for side, script in scripts.items():
             switch_to_script(node, script)
             measure_command(node, "sh", PLACE, "verify")  # the first one after an update loads the API
-            Lab.until(lambda: node.run(HAS_REPORTED).status == 0, "pvestatd has reported the storages")
+            wait_for_new_report(node, "dumps")  # until then, verify asks pvesm
             for action in AIMS:
                 unit.append(measure_command(node, "pveversion").script)
                 seconds[side, action].append(measure_command(node, "sh", PLACE, action).script)

@@ -12,6 +12,7 @@ from lab.ceph import NODES, CephLab, get_disk_path
 from lab.container import TIME_SOURCE
 from lab.descriptions import description
 from lab.guest_support import guest, wait_for_service
+from lab.storage_reports import wait_for_report_expiry
 
 pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.xdist_group("undescribed-faults")]
 
@@ -95,6 +96,8 @@ def test_an_ha_resource_in_error_fails(nodes: CephLab) -> None:
 )
 def test_a_fault_fails_until_its_repair(nodes: CephLab, damage: str, fault: str, repair: str) -> None:
     nodes["pve1"].run(damage).check()
+    if fault.startswith("storage."):
+        wait_for_report_expiry(nodes["pve1"], "usb")
     assert list_faults(nodes) == [fault]
     nodes["pve1"].run(repair).check()
     assert list_faults(nodes) == []

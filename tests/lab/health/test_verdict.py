@@ -16,6 +16,7 @@ from lab.cluster import Lab
 from lab.descriptions import description
 from lab.guest_support import guest, wait_for_service
 from lab.sdn_support import enable_sdn_reload
+from lab.storage_reports import wait_for_new_report, wait_for_report_expiry
 from pvegen.describe.writing import commented_toml
 from pvegen.probe.cluster import import_cluster
 from pvegen.probe.facts import parse_facts
@@ -158,6 +159,23 @@ def test_sdn_commit_at_boot_leaves_all_nodes_healthy(imported_cluster: tuple[Lab
     nodes["pve3"].run("systemctl start pve-sdn-commit", timeout=120).check()
     for name in nodes.node:
         verify_step(nodes, name, "sdn-running").expect(0)
+
+
+def test_verify_asks_pvesm_only_if_pvestatd_no_longer_reports_a_storage(standalone: Lab) -> None:
+    node = standalone["pve1"]
+    usb = '[[storage]]\nid = "usb"\ntype = "dir"\npath = "/srv/usb"\ncontent = ["backup"]\nis_mountpoint = true\n'
+    standalone.rebuild(description(real.get_target(), 1, tables=usb))
+    node.run("mkdir /srv/usb && mount -t tmpfs usb /srv/usb").check()
+    standalone.apply("pve1", "--only", "storage").expect(0)
+    wait_for_new_report(node, "usb")
+    node.run("mount --bind /bin/false $(command -v pvesm)").check()
+    try:
+        verify_step(standalone, "pve1", "storage").expect(0)
+    finally:
+        node.run("umount $(command -v pvesm) /srv/usb").check()
+    wait_for_report_expiry(node, "usb")
+    assert verify_step(standalone, "pve1", "storage").expect(1).failure_ids == ["storage.active|id=usb"]
+    node.run("pvesm remove usb && rm -f /etc/pve/pvegen-described", timeout=120).check()
 
 
 def test_sdn_commit_without_a_reload_fails_verify(standalone: Lab) -> None:
