@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6946f4837c97bf58350c27a8b62acf2a2c9ee9ec172f38dd166f1c0ebe56ee32'
+digest='3870f50a64cdb1142dc867d3b266c6d6bcc603bbc2b665c5a9af4062e179719e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1677,7 +1677,7 @@ create_cluster() {
 
 # ---------------------------------------------------------------------------
 # Deleted objects: those that an applied description had, and this one lacks. The code of exclusive tables removes them.
-# CHAPTER deleted-objects 26f69fa79f2673437f7b5a56f113d2c310ca6c34c763e1082b49dfcf9e258a6e
+# CHAPTER deleted-objects 67f67faa6d9a1fe74c8e7df8f13dbd3e7874623f8199919661c5563e0eadd567
 
 # How each kind of object is removed, and the arguments for cluster_values. exclusive/model.awk explains the rules.
 removal_rules='kind acl acl/ user.cfg acl
@@ -1818,7 +1818,10 @@ user'
 # want_no_deleted_objects: ensures that no deleted object remains, and no undescribed one of an exclusive table.
 want_no_deleted_objects() {
     deleted_objects=''
-    if may_have_deleted_objects; then deleted_objects=$(list_deleted_objects); fi
+    if may_have_deleted_objects; then
+        prefetch_dropped_verdicts
+        deleted_objects=$(list_deleted_objects)
+    fi
     if [ -n "$exclusive_kinds$deleted_objects" ]; then
         want_exclusive
     elif [ "$phase" = want ] && in_its_cluster ''; then
@@ -8557,7 +8560,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet d25248e0ecd9a58ac1797243c120c4b5b43159d86148a0a6a3f84705a5079c64
+# RUNTIME 0.17.0 etcnet 7c8393a5cc5f2d736cf953abe739287cf15618e3553fae97a0c35010fbf0c390
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11733,6 +11736,7 @@ END
         end_earlier_network_change
     fi
     if [ "$call" = rollback ]; then roll_back; fi # this exits
+    prefetch_described_record
     test_requirements
     run_described_state "$1"
     finish
@@ -24555,12 +24559,11 @@ expect_pvedaemon() {
 does_api_load() {
     api_proof=/run/pvegen/api-loaded
     if [ ! -f "$api_proof" ]; then api_proof=/run/pvedaemon.pid; fi
-    api_changes=$(
-        for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
-            if [ -e "$api_path" ]; then find "$api_path" -cnewer "$api_proof" -print -quit 2>&1; fi
-        done
-    )
-    [ -z "$api_changes" ] || load_api
+    set --
+    for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
+        if [ -e "$api_path" ]; then set -- "$@" "$api_path"; fi
+    done
+    [ -z "$(find "$@" -cnewer "$api_proof" -print -quit 2>&1)" ] || load_api
 }
 
 # does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).
@@ -25845,6 +25848,10 @@ has_described_objects() {
 # applied. Each line of awk's input starts with its source, such as "last" or "planned".
 judge_dropped_objects() {
     if ! has_described_objects; then return 0; fi
+    if [ "$#" = 0 ] && has_answer verdicts; then
+        printf '%s' "${prefetched_verdicts:+$prefetched_verdicts$line_break}"
+        return 0
+    fi
     recorded_objects=''
     if has_described_record; then recorded_objects=$(print_described_record); fi
     if [ -z "$described_objects$last_objects$recorded_objects" ]; then return 0; fi
@@ -25862,6 +25869,12 @@ judge_dropped_objects() {
         if list_present_objects; then echo complete; fi
     } | awk -v Now="$(date +%s)" -v IsChecking="$judged_in_check" -v FinishedStep="${1:-}" \
         -v IsRunFinished="${2:-}" "$awk_object_names$awk_dropped_objects"
+}
+
+# prefetch_dropped_verdicts: lets verify judge the objects once. In other runs, the verdicts change with each step.
+prefetch_dropped_verdicts() {
+    if [ "$call" != verify ] || has_answer verdicts; then return 0; fi
+    if prefetched_verdicts=$(judge_dropped_objects); then remember_answer verdicts; fi
 }
 
 # has_deleted_imports: returns whether the description has lost some cluster-wide access since its import.
@@ -26116,13 +26129,27 @@ has_described_record() {
     [ -f "$described_record" ] || [ -f "$state_dir/described" ]
 }
 
+# prefetch_described_record: lets check and verify, which do not change the record, read it once for all steps.
+prefetch_described_record() {
+    prefetched_record=''
+    case $call in check | verify) ;; *) return 0 ;; esac
+    if [ ! -f "$described_record" ]; then return 0; fi
+    # After a failure, each reader asks for itself.
+    prefetched_record=$(try_query cat "$described_record" "$(existing "$state_dir/described")") || prefetched_record=''
+}
+
 # print_described_record: prints the record, with the lines that the store keeps while /etc/pve is read-only.
 print_described_record() {
-    query_file "$described_record" "$state_dir/described"
+    if [ -n "${prefetched_record:-}" ]; then
+        printf '%s\n' "$prefetched_record"
+    else
+        query_file "$described_record" "$state_dir/described"
+    fi
 }
 
 # read_described_lines KEYWORD: prints the record's lines with this keyword, without the keyword.
 read_described_lines() {
+    case ${prefetched_record:-} in '' | *"$1 "*) ;; *) return 0 ;; esac
     print_described_record | sed -n "s/^$1 //p"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c38c67ba4c7b0f1400a2367081be84021a843774dc6e038de56e3fd418982b10'
+digest='89d4db8064809f87a4e6e832e77503731658fae1e43be12c9dec12e9538193e0'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6659,7 +6659,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet d25248e0ecd9a58ac1797243c120c4b5b43159d86148a0a6a3f84705a5079c64
+# RUNTIME 0.17.0 etcnet 7c8393a5cc5f2d736cf953abe739287cf15618e3553fae97a0c35010fbf0c390
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9835,6 +9835,7 @@ END
         end_earlier_network_change
     fi
     if [ "$call" = rollback ]; then roll_back; fi # this exits
+    prefetch_described_record
     test_requirements
     run_described_state "$1"
     finish
@@ -22657,12 +22658,11 @@ expect_pvedaemon() {
 does_api_load() {
     api_proof=/run/pvegen/api-loaded
     if [ ! -f "$api_proof" ]; then api_proof=/run/pvedaemon.pid; fi
-    api_changes=$(
-        for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
-            if [ -e "$api_path" ]; then find "$api_path" -cnewer "$api_proof" -print -quit 2>&1; fi
-        done
-    )
-    [ -z "$api_changes" ] || load_api
+    set --
+    for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
+        if [ -e "$api_path" ]; then set -- "$@" "$api_path"; fi
+    done
+    [ -z "$(find "$@" -cnewer "$api_proof" -print -quit 2>&1)" ] || load_api
 }
 
 # does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).
@@ -23947,6 +23947,10 @@ has_described_objects() {
 # applied. Each line of awk's input starts with its source, such as "last" or "planned".
 judge_dropped_objects() {
     if ! has_described_objects; then return 0; fi
+    if [ "$#" = 0 ] && has_answer verdicts; then
+        printf '%s' "${prefetched_verdicts:+$prefetched_verdicts$line_break}"
+        return 0
+    fi
     recorded_objects=''
     if has_described_record; then recorded_objects=$(print_described_record); fi
     if [ -z "$described_objects$last_objects$recorded_objects" ]; then return 0; fi
@@ -23964,6 +23968,12 @@ judge_dropped_objects() {
         if list_present_objects; then echo complete; fi
     } | awk -v Now="$(date +%s)" -v IsChecking="$judged_in_check" -v FinishedStep="${1:-}" \
         -v IsRunFinished="${2:-}" "$awk_object_names$awk_dropped_objects"
+}
+
+# prefetch_dropped_verdicts: lets verify judge the objects once. In other runs, the verdicts change with each step.
+prefetch_dropped_verdicts() {
+    if [ "$call" != verify ] || has_answer verdicts; then return 0; fi
+    if prefetched_verdicts=$(judge_dropped_objects); then remember_answer verdicts; fi
 }
 
 # has_deleted_imports: returns whether the description has lost some cluster-wide access since its import.
@@ -24218,13 +24228,27 @@ has_described_record() {
     [ -f "$described_record" ] || [ -f "$state_dir/described" ]
 }
 
+# prefetch_described_record: lets check and verify, which do not change the record, read it once for all steps.
+prefetch_described_record() {
+    prefetched_record=''
+    case $call in check | verify) ;; *) return 0 ;; esac
+    if [ ! -f "$described_record" ]; then return 0; fi
+    # After a failure, each reader asks for itself.
+    prefetched_record=$(try_query cat "$described_record" "$(existing "$state_dir/described")") || prefetched_record=''
+}
+
 # print_described_record: prints the record, with the lines that the store keeps while /etc/pve is read-only.
 print_described_record() {
-    query_file "$described_record" "$state_dir/described"
+    if [ -n "${prefetched_record:-}" ]; then
+        printf '%s\n' "$prefetched_record"
+    else
+        query_file "$described_record" "$state_dir/described"
+    fi
 }
 
 # read_described_lines KEYWORD: prints the record's lines with this keyword, without the keyword.
 read_described_lines() {
+    case ${prefetched_record:-} in '' | *"$1 "*) ;; *) return 0 ;; esac
     print_described_record | sed -n "s/^$1 //p"
 }
 

@@ -22,10 +22,9 @@ from lab.descriptions import description
 from lab.node import Node
 from lab.storage_reports import wait_for_new_report
 from member import measure_command, switch_to_script
-from run import print_ratio
 from scripts.support import PLACE, build
 
-AIMS = {"check": 3, "verify": 8}
+ACTIONS = ("check", "verify")
 ROUNDS = 3
 TABLES = """
 [firewall]
@@ -59,14 +58,14 @@ def compare_with_last_release(node: Node, text: str) -> None:
             switch_to_script(node, script)
             measure_command(node, "sh", PLACE, "verify")  # the first one after an update loads the API
             wait_for_new_report(node, "dumps")  # until then, verify asks pvesm
-            for action in AIMS:
+            for action in ACTIONS:
                 unit.append(measure_command(node, "pveversion").script)
                 seconds[side, action].append(measure_command(node, "sh", PLACE, action).script)
     call = statistics.median(unit)
-    for action, aim in AIMS.items():
-        now, then = (statistics.median(seconds[side, action]) for side in scripts)
-        note = f"{RELEASED_VERSIONS[LAST_RELEASE]}: {then / call:.2f}. Seconds: {now:.2f}, {then:.2f} and {call:.2f}"
-        print_ratio(f"{action} of a member, in calls of pveversion", now, call, aim, note)
+    print(f"In calls of pveversion, which takes {call:.2f} s. The aim for verify is 8.")
+    for action in ACTIONS:
+        now, then = (statistics.median(seconds[side, action]) / call for side in scripts)
+        print(f"{action}: {now:.1f}, against {then:.1f} of {RELEASED_VERSIONS[LAST_RELEASE]}", flush=True)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Deleted objects: those that an applied description had, and this one lacks. The code of exclusive tables removes them.
-# CHAPTER deleted-objects 26f69fa79f2673437f7b5a56f113d2c310ca6c34c763e1082b49dfcf9e258a6e
+# CHAPTER deleted-objects 67f67faa6d9a1fe74c8e7df8f13dbd3e7874623f8199919661c5563e0eadd567
 
 # How each kind of object is removed, and the arguments for cluster_values. exclusive/model.awk explains the rules.
 removal_rules='kind acl acl/ user.cfg acl
@@ -141,7 +141,10 @@ user'
 # want_no_deleted_objects: ensures that no deleted object remains, and no undescribed one of an exclusive table.
 want_no_deleted_objects() {
     deleted_objects=''
-    if may_have_deleted_objects; then deleted_objects=$(list_deleted_objects); fi
+    if may_have_deleted_objects; then
+        prefetch_dropped_verdicts
+        deleted_objects=$(list_deleted_objects)
+    fi
     if [ -n "$exclusive_kinds$deleted_objects" ]; then
         want_exclusive
     elif [ "$phase" = want ] && in_its_cluster ''; then

@@ -61,6 +61,7 @@ END
         end_earlier_network_change
     fi
     if [ "$call" = rollback ]; then roll_back; fi # this exits
+    prefetch_described_record
     test_requirements
     run_described_state "$1"
     finish

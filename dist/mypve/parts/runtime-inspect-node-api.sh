@@ -71,12 +71,11 @@ expect_pvedaemon() {
 does_api_load() {
     api_proof=/run/pvegen/api-loaded
     if [ ! -f "$api_proof" ]; then api_proof=/run/pvedaemon.pid; fi
-    api_changes=$(
-        for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
-            if [ -e "$api_path" ]; then find "$api_path" -cnewer "$api_proof" -print -quit 2>&1; fi
-        done
-    )
-    [ -z "$api_changes" ] || load_api
+    set --
+    for api_path in /usr/bin/pvesh /usr/share/perl* /usr/lib/perl* /usr/lib/*-linux-gnu /usr/lib64; do
+        if [ -e "$api_path" ]; then set -- "$@" "$api_path"; fi
+    done
+    [ -z "$(find "$@" -cnewer "$api_proof" -print -quit 2>&1)" ] || load_api
 }
 
 # does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).

@@ -444,6 +444,10 @@ has_described_objects() {
 # applied. Each line of awk's input starts with its source, such as "last" or "planned".
 judge_dropped_objects() {
     if ! has_described_objects; then return 0; fi
+    if [ "$#" = 0 ] && has_answer verdicts; then
+        printf '%s' "${prefetched_verdicts:+$prefetched_verdicts$line_break}"
+        return 0
+    fi
     recorded_objects=''
     if has_described_record; then recorded_objects=$(print_described_record); fi
     if [ -z "$described_objects$last_objects$recorded_objects" ]; then return 0; fi
@@ -461,6 +465,12 @@ judge_dropped_objects() {
         if list_present_objects; then echo complete; fi
     } | awk -v Now="$(date +%s)" -v IsChecking="$judged_in_check" -v FinishedStep="${1:-}" \
         -v IsRunFinished="${2:-}" "$awk_object_names$awk_dropped_objects"
+}
+
+# prefetch_dropped_verdicts: lets verify judge the objects once. In other runs, the verdicts change with each step.
+prefetch_dropped_verdicts() {
+    if [ "$call" != verify ] || has_answer verdicts; then return 0; fi
+    if prefetched_verdicts=$(judge_dropped_objects); then remember_answer verdicts; fi
 }
 
 # has_deleted_imports: returns whether the description has lost some cluster-wide access since its import.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c38c67ba4c7b0f1400a2367081be84021a843774dc6e038de56e3fd418982b10'
+digest='89d4db8064809f87a4e6e832e77503731658fae1e43be12c9dec12e9538193e0'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
