@@ -96,7 +96,6 @@ content = ["backup", "ct-vol", "vm-vol"]
 id = "data"
 type = "lvm"
 vgname = "data"
-shared = true
 disable = true
 saferemove_throughput = "100m"
 [[storage]]
