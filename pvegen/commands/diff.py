@@ -46,7 +46,7 @@ from pvegen.messages import catalogue, errors
 from pvegen.output.manifest import MANIFEST, convert_to_plain_data
 from pvegen.output.ownership import is_abandoned_folder
 from pvegen.runbook.change import render_change_runbook
-from pvegen.runbook.change.parts import list_manual_change_operations
+from pvegen.runbook.change.parts import list_manual_change_operations, needs_manual_steps
 from pvegen.runbook.change.steps import SCRIPT
 from pvegen.shell.digest import read_script_digest
 from pvegen.shell.render import Renderer
@@ -195,7 +195,7 @@ def print_diff(
 
     runbook_command = ""
     manual_operations = list_manual_change_operations(before.view, now, replaced) if before.view else []
-    if runbook is None and manual_operations:
+    if runbook is None and needs_manual_steps(manual_operations, now):
         runbook_command = _format_runbook_command(
             described, dist=dist, against=against, since=since, snippets=snippets, targets=targets
         )

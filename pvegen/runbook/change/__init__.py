@@ -15,11 +15,10 @@ from typing import Any
 from pvegen import __version__
 from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.compose import Script, plan_node_scripts
-from pvegen.compose.membership import joins_through_api
 from pvegen.describe.derivation.views import View
 from pvegen.output.manifest import hash_description
 from pvegen.runbook.bundle_commands import MEDIUM, MOUNT, format_all_nodes_command, list_unpack_commands
-from pvegen.runbook.change.parts import has_removal_step, list_manual_change_operations
+from pvegen.runbook.change.parts import has_removal_step, is_mere_join, list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
 from pvegen.runbook.content import can_use_medium, list_node_tasks, list_packages_to_install
 from pvegen.runbook.renderer import PageRenderer
@@ -86,7 +85,7 @@ def render_change_runbook(
         "first": new.nodes[0].name,
         "network_steps": network_steps,
         "creates_cluster": new.is_cluster and not old.is_cluster,
-        "is_mere_join": {part.kind for part in parts} == {"comes"} and not joins_through_api(new),
+        "is_mere_join": is_mere_join(parts, new),
         **_build_console_values(old, new, target, scripts),
     }
     joining = [part.facts["node"] for part in parts if part.kind == "comes"]

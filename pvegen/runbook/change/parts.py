@@ -119,6 +119,18 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
     return parts
 
 
+def is_mere_join(parts: Sequence[Part], new: View) -> bool:
+    """Return whether the change only adds nodes that join over SSH."""
+    return {part.kind for part in parts} == {"comes"} and not joins_through_api(new)
+
+
+def needs_manual_steps(parts: Sequence[Part], new: View) -> bool:
+    """Return whether the change takes more than an apply, which joins a node unless a member must admit it first."""
+    if is_mere_join(parts, new):
+        return any(part.facts["opening_steps"] for part in parts)
+    return bool(parts)
+
+
 def _plan_node_joins(
     stay: Sequence[str], rejoining: Sequence[str], new: View, *, have_others_left: bool
 ) -> Iterator[Part]:

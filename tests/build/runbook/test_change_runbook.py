@@ -87,6 +87,21 @@ def test_an_undescribed_qdevice_is_only_checked_for(tmp_path: Path, new_nodes: t
 
 
 @pytest.mark.not_quick
+@pytest.mark.parametrize(
+    ("tables", "is_manual"),
+    [("", False), (QDEVICE, True), ('[firewall]\nmanagement = ["10.0.5.0/24"]\n', True)],
+    ids=["plain", "qdevice", "firewall"],
+)
+def test_diff_announces_manual_steps_only_for_a_join_that_has_some(
+    tmp_path: Path, tables: str, is_manual: bool
+) -> None:
+    (tmp_path / "old.toml").write_text(describe_cluster(1, 2, more=tables))
+    (tmp_path / "new.toml").write_text(describe_cluster(1, 2, 3, more=tables))
+    shown = workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path).stdout
+    assert "pve3.sh" in shown and ("requires manual steps" in shown) == is_manual
+
+
+@pytest.mark.not_quick
 def test_diff_suggests_and_writes_the_change_runbook(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(describe_cluster(1, 2, 3))
     (tmp_path / "new.toml").write_text(describe_cluster(1, 2))
