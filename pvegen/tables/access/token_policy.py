@@ -13,6 +13,8 @@ from pvegen.targets import Target
 
 def check_tokens_fit_policy(context: CheckContext) -> None:
     """Warn about each token that the described policy forbids. It is no error, since an existing token stays valid."""
+    if not context.description.token:
+        return
     options: Any = context.description.datacenter
     expiry_keys = [key for key in ("token_policy_max_lifetime", "token_policy_require_expiry") if getattr(options, key)]
     for number, token in enumerate(context.description.token):

@@ -29,7 +29,7 @@ def check_sdn(context: CheckContext) -> None:
         if vnet.zone in zone_types and context.is_valid(here, (*here, "zone"), (*here, "tag")):
             _check_vnet_tag(context, here, vnet, zone_types[vnet.zone])
 
-    for number, acl in enumerate(context.description.acl):
+    for number, acl in enumerate(context.description.acl if vnets else ()):
         here = ("acl", number, "path")
         match = context.is_valid(here) and _VNET_PATH.fullmatch(acl.path)
         if match and (vnet := vnets.get(match["vnet"])) and vnet.zone and vnet.zone != match["zone"]:
