@@ -94,8 +94,8 @@ def _pick_alternative_value(kind: Kind, value: Any, example: Any, quoted: list[s
     """
     if isinstance(example if value is None else value, bool):
         return not value
-    if kind.base == "integer" or (kind.base == "integer or string" and isinstance(example, int)):
-        return _pick_alternative_integer(kind, value if isinstance(value, int) else None, example)
+    if kind.base == "integer":
+        return _pick_alternative_integer(kind, value, example)
     if kind.schema.get("enum"):
         return next((word for word in kind.schema["enum"] if word != value), None)
     if isinstance(value, ipaddress.IPv4Interface | ipaddress.IPv6Interface):
@@ -110,6 +110,8 @@ def _pick_alternative_value(kind: Kind, value: Any, example: Any, quoted: list[s
             continue
         if candidate != value and (value is None or type(candidate) is type(value)):
             return candidate
+    if isinstance(example, int) and "minimum" in kind.schema:  # a number that may also be a text with a unit
+        return _pick_alternative_integer(kind, value if isinstance(value, int) else None, example)
     return None
 
 
