@@ -28,7 +28,15 @@ def test_lists_are_empty_without_guests_and_have_fixed_columns(cluster: Lab) -> 
     guest(cluster, "pve1", 102, tool="pct", start=False)
     guest(cluster, "pve2", 103, start=False)
     rows = [line.split() for line in pve1.run("qm list").check().stdout.splitlines()]
-    assert rows[0] == ["VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID"]
+    # Proxmox VE 9.3 writes the units as MiB and GiB.
+    assert [name.replace("iB)", "B)") for name in rows[0]] == [
+        "VMID",
+        "NAME",
+        "STATUS",
+        "MEM(MB)",
+        "BOOTDISK(GB)",
+        "PID",
+    ]
     assert [row[:5] for row in rows[1:]] == [
         ["100", "g100", "running", "256", "0.00"],
         ["101", "g101", "stopped", "1024", "0.00"],
