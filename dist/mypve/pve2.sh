@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='89d4db8064809f87a4e6e832e77503731658fae1e43be12c9dec12e9538193e0'
+digest='520ae557b89e856652df890d70ce13b1793ec78c9906fb1a8f654761115f2d8c'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6659,7 +6659,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 7c8393a5cc5f2d736cf953abe739287cf15618e3553fae97a0c35010fbf0c390
+# RUNTIME 0.17.0 etcnet 9cbb749c85b2d10ff8dc76a97b5b23e5d45c14a32b1bafd00f24b97a25a26637
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11282,8 +11282,8 @@ print_plan() {
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
     # The plan must not depend on where the script is stored.
-    site_changes=$(printf '%s\n' "$planned_changes" | awk '/^change site-/ && !seen[$2]++ { printf " %s ", $2 }')
-    printf '%s' "$tap" | path="sh $again " changed=$site_changes awk -v short="sh $node.sh " "$awk_tap"'
+    changed_steps=$(printf '%s\n' "$planned_changes" | awk '/^change site-/ && !seen[$2]++ { printf " %s ", $2 }')
+    printf '%s' "$tap" | path="sh $again " changed=$changed_steps awk -v short="sh $node.sh " "$awk_tap"'
         function add(kind, text,    at) {
             if (at = index(text, ENVIRON["path"]))
                 text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))

@@ -9,8 +9,8 @@
 # With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.
 want_resolv_conf() {
     want_resolver_settings "$@"
-    # Postfix copies the file into its chroot only when it starts (update_dns in PVE::API2::Nodes). A reload that another
-    # step has left pending is that step's.
+    # Postfix copies the file into its chroot only when it starts (update_dns in PVE::API2::Nodes). A reload that
+    # another step has left pending is that step's.
     if is_word postfix "$touched" ||
         { [ -e "$state_dir/pending/postfix" ] && grep -q -s -e "^$step postfix " "$state_dir/paths"; }; then
         settle postfix systemctl try-restart postfix

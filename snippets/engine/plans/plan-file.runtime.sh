@@ -27,8 +27,8 @@ print_plan() {
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
     # The plan must not depend on where the script is stored.
-    site_changes=$(printf '%s\n' "$planned_changes" | awk '/^change site-/ && !seen[$2]++ { printf " %s ", $2 }')
-    printf '%s' "$tap" | path="sh $again " changed=$site_changes awk -v short="sh $node.sh " "$awk_tap"'
+    changed_steps=$(printf '%s\n' "$planned_changes" | awk '/^change site-/ && !seen[$2]++ { printf " %s ", $2 }')
+    printf '%s' "$tap" | path="sh $again " changed=$changed_steps awk -v short="sh $node.sh " "$awk_tap"'
         function add(kind, text,    at) {
             if (at = index(text, ENVIRON["path"]))
                 text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))

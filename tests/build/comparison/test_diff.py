@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 from helpers import workstation
 from helpers.diff_support import compare_views, flatten_effects, format_comparison
+from helpers.formats import remove_commit_scripts
 from helpers.messages import has_command_message
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, PLUGIN
 from scripts.disks_support import format_pool_table
@@ -341,7 +342,7 @@ def test_a_changed_token_coefficient_applies_only_at_cluster_creation(project: P
     message = "set only when the cluster is created; on a running cluster, apply and verify report a different value"
     assert f"  pve1: create (pvecm create): {message}" in flatten_effects(run_diff(project))
     edit_description(project, ("token_coefficient = 650", ""))
-    assert "  pve1: create (pvecm create): affects only nodes that have not joined yet" in flatten_effects(
+    assert "  pve1: create (pvecm create): the node scripts apply it only to nodes that have not" in flatten_effects(
         run_diff(project)
     )
 
@@ -488,9 +489,9 @@ def test_defaults_recorded_in_released_manifests_are_no_change(tmp_path: Path, v
     for number in (1, 2, 3):
         (folder / f"pve{number}.sh").touch()
     trio = (workstation.ROOT / "examples" / "trio.toml").read_text("utf-8")
-    # The only table that those releases did not know.
+    # The only table and key that those releases did not know.
     assert "\n[watch]\n" in trio
-    trio = trio.replace("\n[watch]\n", "\n")
+    trio = remove_commit_scripts(trio.replace("\n[watch]\n", "\n"))
     (tmp_path / "cluster.toml").write_text(trio, "utf-8")
     assert "format: 1 → 3" in run_diff(tmp_path)
     assert [change["key"] for change in json.loads(run_diff(tmp_path, "--format", "json"))["changes"]] == ["format"]
