@@ -59,7 +59,7 @@ def test_the_summary_of_the_wikis_first_node_is_short_and_ends_with_its_effects(
     assert len(lines) <= 120
     assert {"pve1: bridge (Ethernet bridge vmbr0 over eth0)", "  systemctl stop network"} <= set(lines)
     assert "pvecm create mypve" in lines[-5] and "corosync.conf" in lines[-4] and "the network" in lines[-3]
-    assert "root-login" in lines[-2] and "accept no login from pve1: pve2" in lines[-1]
+    assert "/etc/openssh/sshd_config" in lines[-2] and "accept no login from pve1: pve2" in lines[-1]
 
 
 def test_ifupdown2_runs_the_planned_commands(make: Make) -> None:
