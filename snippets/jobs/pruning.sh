@@ -261,7 +261,7 @@ list_newly_pruned_backups() {
                 $1 == "remove" || $1 == "keep" && comparison == "lower" { print $1, scope, $3, node, $2 }'
         elif [ "$comparison" = lower ]; then
             failure_kind=unknown failure_detail="$asked_storage on $asked_node: $new_marks"
-            if is_new_storage "$asked_storage"; then failure_kind=new failure_detail=$asked_storage; fi
+            if is_unconfigured_storage "$asked_storage"; then failure_kind=new failure_detail=$asked_storage; fi
             for asked_guest in $asked_guests; do
                 printf '%s\n' "$failure_kind $asked_storage $new_retention ${asked_guest#*/} $failure_detail"
             done
@@ -269,8 +269,8 @@ list_newly_pruned_backups() {
     done
 }
 
-# is_new_storage ID: returns whether the storage does not exist yet.
-is_new_storage() {
+# is_unconfigured_storage ID: returns whether the storage does not exist yet.
+is_unconfigured_storage() {
     ! read_storages | cut -d ' ' -f 1 | grep -q -x -F -e "$1"
 }
 

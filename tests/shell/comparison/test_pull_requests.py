@@ -115,7 +115,9 @@ def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     repository.commit()
     _, _, visible = measure_last_commit(repository, f"an upgrade from {released}")
     assert f"\n+pvegen {__version__}\n" in visible
-    reviewed = r"RUNBOOK\.md|SHA256SUMS|manifest\.toml|parts/(VERSION|(node|title)-pve\d(\.summary)?\.sh)"
+    reviewed = (
+        r"\.shellcheckrc|RUNBOOK\.md|SHA256SUMS|manifest\.toml|parts/(VERSION|(node|title)-pve\d(\.summary)?\.sh)"
+    )
     names = re.findall(r"(?m)^diff --git a/dist/office/(\S+)", visible)
     assert len(names) == visible.count("diff --git ") and all(re.fullmatch(reviewed, name) for name in names), names
     repository.pvegen("diff", "--since", "main~", "--exit-code", status=EXIT_CHANGES)

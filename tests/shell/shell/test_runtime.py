@@ -138,6 +138,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         "[[realm]]", name="corp", type="ad", mode="ldap", domain="example.org", server1="10.0.0.5", case_sensitive=False
     )
     directory += format_table("[[user]]", name="anna@corp") + format_table("[exclusive]", imported=["account/ben"])
+    files += format_table("[[storage]]", id="vmware", type="esxi", server="10.0.0.7", username="root")
     for view in (
         workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-8") + directory, tmp_path),
         workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + options, tmp_path),
