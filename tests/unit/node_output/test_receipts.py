@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from helpers.formats import remove_commit_scripts
 from helpers.properties import limit_examples
 from helpers.receipt_support import BUILT, NOW, STEPS, append_digest, build_receipt, build_receipt_bytes, format_members
 from hypothesis import given
@@ -436,7 +437,8 @@ def test_digest_alphabet_has_no_confusable_characters() -> None:
 def workstation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Returns a folder with the trio example built in dist/, and a receipt for each node."""
     monkeypatch.chdir(tmp_path)
-    view = description.load_description(ROOT / "examples" / "trio.toml").view
+    text = remove_commit_scripts((ROOT / "examples" / "trio.toml").read_text("utf-8"))
+    view = description.load_description_text("trio.toml", text).view
     assert view is not None
     build.build_clusters([view], tmp_path / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
     known = built.load_build(tmp_path / "dist" / "trio")
