@@ -10,7 +10,7 @@ from lab.node import Node
 
 ON_CLUSTER = [pytest.mark.lab, pytest.mark.xdist_group("contracts")]
 """The `pytestmark` of a module that uses the fixture `cluster`."""
-MOCK_VERSIONS = {"pve-7": "7.4.20", "pve-8": "8.4.14", "pve-9": "9.2.11"}
+MOCK_VERSIONS = {"pve-7": "7.4.20", "pve-8": "8.4.14", "pve-9": "9.3.1"}
 each_version = pytest.mark.parametrize("target", MOCK_VERSIONS)
 """Runs a test on each major version of the mock, or on the one of the real root."""
 

@@ -204,7 +204,7 @@ def test_a_restricted_group_keeps_a_guest_on_a_node_in_maintenance(cluster: Lab)
 
 
 @pytest.mark.target("pve-9")
-def test_disarmed_ha_accepts_requests_and_does_not_act(cluster: Lab) -> None:
+def test_disarmed_ha_rejects_maintenance_and_drops_migrations(cluster: Lab) -> None:
     pve1 = cluster["pve1"]
     guest(cluster, "pve1", 100)
     add_to_ha(cluster, "vm:100")
@@ -216,11 +216,14 @@ def test_disarmed_ha_accepts_requests_and_does_not_act(cluster: Lab) -> None:
     )
     assert {read_lrm_status(pve1, name)["mode"] for name in cluster.node} == {"disarm"}
     assert "\nfencing disarmed, resource mode: freeze (CRM watchdog released)\n" in pve1.run("ha-manager status").stdout
-    pve1.run(f"{MAINTENANCE} enable pve1 && qm migrate 100 pve2 --online").check()
+    rejected = pve1.run(f"{MAINTENANCE} enable pve1 2>&1")
+    assert rejected.status != 0
+    assert "cannot enable maintenance mode for node 'pve1' - HA stack is disarmed" in rejected.stdout
+    pve1.run(f"{MAINTENANCE} disable pve1 && qm migrate 100 pve2 --online").check()
     wait_for_queue(cluster)
     assert not read_manager_status(pve1).get("node_request", {}).get("pve1")
     wait_for_service(cluster, "vm:100", state="freeze", node="pve1", cmd=["migrate", "pve2"])
-    # The maintenance request was dropped at once, and the migration is dropped when the service thaws.
+    # The migration is dropped when the service thaws.
     pve1.run("ha-manager crm-command arm-ha").check()
     wait_for_service(cluster, "vm:100", state="started", node="pve1", running=1, cmd=None)
     assert "disarm" not in read_manager_status(pve1)

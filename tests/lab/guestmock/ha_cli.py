@@ -46,6 +46,16 @@ def request_motion(task: str, sid: str, node: str) -> None:
         print(f"also {task} resource '{other}' in positive affinity with resource '{sid}' to target node '{node}'")
 
 
+def request_maintenance(verb: str, node: str) -> None:
+    """Queue the request. From pve-ha-manager 5.2.7 on, node-maintenance-set rejects one that a disarmed HA would drop."""
+    require_node(node)
+    status = ha_config.read_manager_status()
+    is_requested = status.get("node_request", {}).get(node, {}).get("maintenance")
+    if verb == "enable" and "disarm" in status and not is_requested and is_at_least(9, 3):
+        raise Failure(f"cannot enable maintenance mode for node '{node}' - HA stack is disarmed")
+    ha_config.queue_command(f"{verb}-node-maintenance {node}")
+
+
 def request_stop(sid: str, timeout: str) -> None:
     _require_managed(sid)
     ha_config.queue_command(f"stop {sid} {timeout}")
@@ -125,8 +135,7 @@ def main(words: list[str]) -> None:
         case ["crm-command", "stop", sid, timeout]:
             request_stop(parse_sid(sid), timeout)
         case ["crm-command", "node-maintenance", "enable" | "disable" as verb, node] if is_at_least(7, 4):
-            require_node(node)
-            ha_config.queue_command(f"{verb}-node-maintenance {node}")
+            request_maintenance(verb, node)
         case ["crm-command", "disarm-ha", "freeze" | "ignore" as mode] if ha_status.has_disarm():
             ha_config.queue_command(f"disarm-ha {mode}")
         case ["crm-command", "arm-ha"] if ha_status.has_disarm():
