@@ -180,7 +180,7 @@ def _list_kernels(state: PackageState) -> list[str]:
 
 def _format_installation(view: View, node: NodeView, state: PackageState) -> list[str] | None:
     """Returns the arguments with which the node script would run apt-get, or None if no package is missing."""
-    install, remove = list_described_packages(view, node)
+    install, remove = list_described_packages(view.description, node.node)
     missing = [name for name in install if not state.get_version(name)]
     unwanted = [f"{name}-" for name in remove if state.get_version(name)]
     return [*_INSTALL, *missing, *unwanted] if missing else None

@@ -20,7 +20,7 @@ WORKSTATION_KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
 
 def has_described_packages(view: View) -> bool:
     """Returns whether the description installs a package on any node."""
-    return any(list_described_packages(view, node)[0] for node in view.nodes)
+    return any(list_described_packages(view.description, node.node)[0] for node in view.nodes)
 
 
 def assume_empty_nodes(view: View, target: Target, keyrings: Sequence[Path]) -> list[NodeData]:

@@ -209,7 +209,7 @@ def _select_ceph_repository(
 
 def _uses_ceph(view: View, nodes: Sequence[NodeData]) -> bool:
     stated = view.description.packages
-    described = {*list_described_packages(view, node)[0] for node in view.nodes}
+    described = {*list_described_packages(view.description, node.node)[0] for node in view.nodes}
     is_described = stated.ceph or stated.ceph_release or described & {"ceph", "ceph-base", "ceph-mon", "ceph-osd"}
     return bool(is_described) or any(node.state.get_version("ceph-base") for node in nodes)
 

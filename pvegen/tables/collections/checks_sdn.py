@@ -8,6 +8,7 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.document.source import Path
 from pvegen.tables.collections.checks_sdn_values import check_sdn_values
+from pvegen.tables.packages.plan import list_described_packages
 
 # The zone types whose VNets need a tag (vnet_update_hook of each plugin).
 _TAGGED = ("vlan", "vxlan", "evpn")
@@ -50,7 +51,7 @@ def _list_nodes_with_default_dnsmasq(context: CheckContext, zone: Any) -> list[s
     names = []
     for node in description.node:
         is_in_zone = not zone.nodes or node.name in zone.nodes
-        packages = {*description.packages.install, *node.packages.install} - set(node.packages.remove)
+        packages, _ = list_described_packages(description, node)
         services = [service.name for service in select_node_entries(description.service, node.name, "name")]
         if is_in_zone and "dnsmasq" in packages and "dnsmasq" not in services:
             names.append(node.name)

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.node import Node
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.openpgp import armor_public_keys
 from pvegen.script import Step
@@ -44,7 +46,7 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
     has_backports = cluster_table.backports if node_table.backports is None else node_table.backports
     backports = f"{target.packages['suite']}-backports" if has_backports else ""
     repositories = select_node_entries(cluster_table.repository, node.name, "name")
-    install, remove = list_described_packages(view, node)
+    install, remove = list_described_packages(view.description, node.node)
 
     steps = []
     sources, mirror_keys = plan_apt_repositories(view, target), plan_mirror_keys(view)
@@ -74,9 +76,9 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
     return steps
 
 
-def list_described_packages(view: View, node: NodeView) -> tuple[list[str], list[str]]:
+def list_described_packages(description: Description, node: Node) -> tuple[list[str], list[str]]:
     """Return the packages that a node must have, and those that it must not have."""
-    cluster_table, node_table = view.description.packages, node.node.packages
+    cluster_table, node_table = description.packages, node.packages
     install = set(cluster_table.install).difference(node_table.remove).union(node_table.install)
     remove = set(cluster_table.remove).difference(node_table.install).union(node_table.remove)
     return sorted(install), sorted(remove)

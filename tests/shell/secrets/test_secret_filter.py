@@ -14,6 +14,8 @@ from helpers.awk_support import AWKS
 from helpers.password_samples import CEPH_KEYS, CERTAIN, NAMED, NAMES, SHAPED, UNCERTAIN
 from helpers.runtime_support import run_runtime
 
+from pvegen.pve.host_paths import is_only_displayed
+
 SECRET = "hunter2"
 INTERFACES, SOURCES = "/etc/network/interfaces", "/etc/apt/sources.list"
 SETUP = """
@@ -100,6 +102,23 @@ def test_only_harmless_parts_of_a_nodes_lines_are_shown(awk: str) -> None:
     cases = [*SECRET_LINES, *((path, line, line) for path, line in HARMLESS_LINES)]
     output = run("".join(pipe(f"-{line}", f"hide_secrets diff {path}") for path, line, _ in cases), awk)
     assert output.splitlines() == [f"-{shown}" for _, _, shown in cases]
+
+
+def test_the_filter_shows_prose_only_in_the_files_that_the_build_calls_displayed() -> None:
+    names = (
+        "motd",
+        "issue",
+        "issue.net",
+        "issueXnet",
+        "motd.d/site",
+        "issue.d/site",
+        "motd.d/a/b",
+        "update-motd.d/site",
+    )
+    paths = [f"{folder}/{name}{suffix}" for folder in ("/etc", "/srv/etc") for name in names for suffix in ("", ".old")]
+    outputs = run_each([pipe("-Welcome to this node", f"hide_secrets diff {path}") for path in paths])
+    shown = [path for path, lines in zip(paths, outputs, strict=True) if lines == ["-Welcome to this node"]]
+    assert "/etc/motd" in shown and shown == list(filter(is_only_displayed, paths))
 
 
 def test_the_samples_of_the_build_have_each_name_that_the_filter_knows() -> None:
