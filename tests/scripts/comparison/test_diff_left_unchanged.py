@@ -22,7 +22,7 @@ OLD = tomllib.loads(
     """
 time = { servers = ["10.0.0.1", "10.0.0.2"] }
 web = { allow = ["10.0.0.0/24", "10.0.5.0/24"] }
-datacenter = { keyboard = "de", migration_network = "10.0.0.0/24" }
+datacenter = { mac_prefix = "BC:24:12", migration_network = "10.0.0.0/24" }
 storage = [{ id = "data", type = "dir", path = "/srv/data", content = ["backup", "iso"], nodes = ["pve1"], keep_last = 3, keep_weekly = 2 }]
 backup = [{ id = "nightly", storage = "data", time = "21:05", days = ["mon", "tue"], mode = "stop", exclude = [100, 101], enabled = false }]
 role = [{ name = "Monitor", privileges = ["Sys.Audit", "VM.Audit"] }]

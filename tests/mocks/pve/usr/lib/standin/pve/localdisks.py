@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from . import command, zfsdatasets
-from .blockdevices import list_disks, read_disk, split_device, write_disk
+from .blockdevices import DISKS, list_disks, read_disk, split_device, write_disk
 from .settings import Failure, complain, die, nodename
 
 POOLS = Path("/var/lib/standin/zpools")
@@ -163,7 +163,10 @@ def _print_status(name: str, pool: dict[str, Any]) -> None:
 
 def zdb(words: list[str]) -> None:
     assert words[0] == "-l", words
-    partition = read_disk(words[1]).get("partitions", {}).get(split_device(words[1])[1], {})
+    name, number = split_device(words[1])
+    # A logical volume has no file, and no label.
+    disk = read_disk(words[1]) if (DISKS / name).exists() else {}
+    partition = disk.get("partitions", {}).get(number, {})
     if partition.get("fstype") != "zfs_member":
         die("failed to unpack label 0\n", 2)
     print(f"    state: {0 if 'host' in partition else 1}\n    hostname: '{partition.get('host', nodename())}'")
