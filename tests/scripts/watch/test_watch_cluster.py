@@ -103,6 +103,8 @@ def test_an_offline_node_is_reported_by_another_that_takes_over_its_findings(clu
 
 def test_findings_that_were_accepted_under_a_release_stay_accepted(cluster: Nodes) -> None:
     box = cluster["pve1"]
+    # As before an upgrade, the node has not yet applied the current script.
+    box.run(f"rm {support.STATE}/mypve/builds").check()
     box.put("/root/released.sh", build_with_release("9929fbd0", cluster.text)["pve1"])
     support.apply(box, path="/root/released.sh").expect(0)
     cluster.switch.cable("pve2", "eth1", plugged=False)
@@ -115,7 +117,7 @@ def test_findings_that_were_accepted_under_a_release_stay_accepted(cluster: Node
         with inject_drift(box, "systemctl stop crond", "systemctl start crond"):
             for step in ("create", "services", "watch"):
                 support.run(box, "watch", "accept", step, path="/root/released.sh", tap=False).expect(0)
-            cluster.apply("pve1", "--only", "time", "--take-back").expect(0)
+            cluster.apply("pve1", "--only", "time").expect(0)
             assert (run_scheduled_check(box).status, fetch_mails(box)) == (0, [])
             report = " ".join(cluster.call("pve1", "watch", tap=False).expect(0).stdout.split())
             for finding in ("link 1 to pve2 is down", "crond is not running", "pve3 is offline"):
