@@ -46,7 +46,7 @@ def test_all_ports_of_the_fresh_nodes_are_reachable(site: Site) -> None:
 
 
 def test_run_apply_forms_the_cluster_and_confirms_the_firewall(site: Site) -> None:
-    output = site.pvegen(0, "run", "apply")
+    output = site.pvegen(4, "run", "apply")
     assert "has confirmed the firewall change" in output
     assert "pvegen run secret storage/pbs" in output and ".sh secret" not in output
 

@@ -83,7 +83,7 @@ def test_a_reverted_port_closes_at_once_and_the_other_objects_go_with_a_plan(sit
 def test_an_address_that_was_blocked_through_the_api_stays_blocked(site: Site) -> None:
     site.run_on_node(f"{ADD_RULE} --action DROP --source 10.0.0.1 --dport 9000:9999")
     wait_until(lambda: not site.administrator.can_connect("10.0.0.11", 9100), "the rule is loaded", every=1)
-    assert "may override a described firewall rule" in site.run(1, "apply", "--yes")
+    assert "may override a described firewall rule" in site.run(4, "apply", "--yes")
     assert site.list_open_ports() == [7070]
     site.run(0, "pull", "--yes", "--add", "firewall/rule/IN_DROP*")
     assert '"DROP"' in (site.administrator.folder / "cluster.toml").read_text()

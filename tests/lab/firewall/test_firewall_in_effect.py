@@ -40,7 +40,8 @@ IN SSH(ACCEPT) -source office
 IN ACCEPT -source office -p tcp -dport 8006
 """
 FIREWALL = '[firewall]\nmanagement = ["10.0.0.8/30"]\n'
-NTP_OVER_TCP = '[[firewall.rule]]\ntype = "in"\naction = "ACCEPT"\nproto = "tcp"\ndport = "domain,ntp"\n'
+# Proxmox VE accepts this rule. iptables rejects it, because the fixture removes its extension for SCTP.
+REJECTED_RULE = '[[firewall.rule]]\ntype = "in"\naction = "ACCEPT"\nproto = "sctp"\ndport = 3868\n'
 SDN = """
 [sdn]
 controller = [{ controller = "evpn", type = "evpn", asn = 65000, peers = ["10.0.0.2"] }]
@@ -54,6 +55,7 @@ subnet = [{ subnet = "10.1.0.0/24", vnet = "dual", gateway = "10.1.0.1" }, { sub
 def lab() -> Iterator[Lab]:
     with Lab(description(real.get_target(), 1)) as nodes:
         nodes.switch.ip(f"address add {NEIGHBOUR}/24 dev sw0")
+        nodes["pve1"].run("rm /usr/lib/*/xtables/libxt_sctp.so").check()
         nodes.apply("pve1").expect(0)
         yield nodes
 
@@ -68,6 +70,8 @@ def list_open_ports(lab: Lab, source: str) -> list[int]:
 
 
 def describe(lab: Lab, tables: str) -> None:
+    """Replaces the description. The objects of earlier tests stay, as if they had been created manually."""
+    lab["pve1"].run("rm -f /etc/pve/pvegen-described").check()
     lab.rebuild(description(real.get_target(), 1, tables=FIREWALL + tables))
 
 
@@ -93,9 +97,9 @@ def test_an_imported_local_network_keeps_a_neighbour_out(lab: Lab) -> None:
 
 def test_a_rule_set_that_iptables_rejects_is_restored_with_the_error(lab: Lab) -> None:
     files, rules = lab["pve1"].read(CLUSTER_FW), read_kernel_rules(lab)
-    describe(lab, NTP_OVER_TCP)
+    describe(lab, REJECTED_RULE)
     stopped = run_step(lab, "apply").expect(1).stdout
-    assert "invalid port/service `ntp'" in stopped, stopped
+    assert 'unknown option "--dport"' in stopped, stopped
     assert lab["pve1"].read(CLUSTER_FW) == files
     # As at a boot, the kernel starts without rules.
     lab["pve1"].run("systemctl restart pve-firewall", timeout=120).check()
@@ -114,13 +118,13 @@ def test_a_rule_that_proxmox_ve_skips_is_restored_with_the_error(lab: Lab) -> No
 
 def test_a_broken_firewall_fails_verify_and_can_be_repaired(lab: Lab) -> None:
     node = lab["pve1"]
-    node.run(f"sed -i 's/^.RULES.$/&\\nIN ACCEPT -p tcp -dport domain,ntp/' {CLUSTER_FW}").check()
+    node.run(f"sed -i 's/^.RULES.$/&\\nIN ACCEPT -p sctp -dport 3868/' {CLUSTER_FW}").check()
     node.run("systemctl restart pve-firewall", timeout=120).check()
-    describe(lab, NTP_OVER_TCP)
+    describe(lab, REJECTED_RULE)
     assert run_step(lab, "verify").expect(1).failure_ids == ["firewall.in_effect"]
     assert list_open_ports(lab, NEIGHBOUR) == [22, 8006]
 
-    describe(lab, NTP_OVER_TCP + "enable = false\n")
+    describe(lab, REJECTED_RULE + "enable = false\n")
     with ThreadPoolExecutor() as pool:
         applied = pool.submit(run_step, lab, "apply")
         node.run(ON_TRIAL, timeout=300).check()

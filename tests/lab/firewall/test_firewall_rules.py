@@ -57,7 +57,7 @@ def test_a_new_rule_fails_verify_only_if_it_changes_a_described_verdict(lab: Lab
     node = lab["pve1"]
     node.run(ADD_RULE.format("/cluster", "--macro HTTPS"), timeout=120).check()
     node.run(ADD_RULE.format("/nodes/pve1", "--proto tcp --dport 8080"), timeout=120).check()
-    assert "IN HTTPS(ACCEPT)\nGROUP pvegen\n" in node.read(CLUSTER_FW)
+    assert "IN HTTPS(ACCEPT)\nGROUP base\nGROUP pvegen-allow\n" in node.read(CLUSTER_FW)
     run_step(lab, "verify").expect(0)
 
     node.run(ADD_RULE.format("/nodes/pve1", "--proto tcp --dport 20:25 --source 10.9.0.1"), timeout=120).check()
