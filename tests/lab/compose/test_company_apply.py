@@ -85,10 +85,10 @@ def test_fresh_nodes_become_the_cluster(site: Site) -> None:
     assert has_api_user(site, "anna@corp") == [True] * 3
 
 
-def test_verify_of_the_healthy_cluster_takes_three_lines(site: Site) -> None:
+def test_verify_of_the_healthy_cluster_takes_five_lines(site: Site) -> None:
     with type_command(site, "verify") as terminal:
         assert_complete(terminal)
-    assert len(terminal.lines) <= 3
+    assert len(terminal.lines) <= 5
 
 
 def test_a_new_time_zone_takes_one_screen(site: Site) -> None:

@@ -20,7 +20,11 @@ management = ["10.0.0.1"]
 policy_out = "DROP"
 rule = [{ type = "in", action = "ACCEPT", macro = "SSH", source = "+management" }, { type = "in", action = "DROP" }]
 """
-CEPH_PORTS = 'allow = ["3300/tcp from 10.0.0.0/24", "6789/tcp from 10.0.0.0/24", "6800:7300/tcp from 10.0.0.0/24"]\n'
+# The ports of `allow` would come after the final DROP, so these are rules, as the refusal advises.
+CEPH_RULES = "".join(
+    f'{{ type = "in", action = "ACCEPT", source = "10.0.0.0/24", proto = "tcp", dport = "{port}" }}, '
+    for port in ("3300", "6789", "6800:7300")
+)
 
 
 def apply_firewall(lab: CephLab, folder: Path, text: str) -> None:
@@ -54,5 +58,5 @@ def test_ceph_keeps_working_whether_or_not_it_is_described(tmp_path: Path) -> No
         lab.rebuild(without_ceph)
         refused = lab.apply("pve1", "--only", "firewall").expect(78)
         assert [fault.partition("|")[0] for fault in refused.failure_ids] == ["firewall.ceph"]
-        apply_firewall(lab, tmp_path / "undescribed", without_ceph.replace(FIREWALL, FIREWALL + CEPH_PORTS))
+        apply_firewall(lab, tmp_path / "undescribed", without_ceph.replace("rule = [", f"rule = [{CEPH_RULES}"))
         check_that_ceph_reconnects(lab)
