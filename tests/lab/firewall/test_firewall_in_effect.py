@@ -71,7 +71,7 @@ def list_open_ports(lab: Lab, source: str) -> list[int]:
 
 def describe(lab: Lab, tables: str) -> None:
     """Replaces the description. The objects of earlier tests stay, as if they had been created manually."""
-    lab["pve1"].run("rm -f /etc/pve/pvegen-described").check()
+    lab["pve1"].run(f"rm -f /etc/pve/pvegen-described {support.STATE}/mypve/described").check()
     lab.rebuild(description(real.get_target(), 1, tables=FIREWALL + tables))
 
 
