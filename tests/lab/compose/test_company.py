@@ -95,7 +95,7 @@ def test_a_rule_that_locks_out_the_workstation_is_reverted(site: Site) -> None:
     assert "Cluster complete" in site.pvegen(0, "run", "verify")
 
 
-def test_the_import_has_nothing_to_do(site: Site) -> None:
+def test_the_import_only_takes_over_the_undescribed_root_key(site: Site) -> None:
     logins = [word for node in NODES for word in ("--ssh", f"root@{node}")]
     site.pvegen(0, "import", *logins, "--host", "accounts,root-keys", "--output", "imported.toml")
     imported = (site.workstation.folder / "imported.toml").read_text("utf-8")
@@ -103,4 +103,5 @@ def test_the_import_has_nothing_to_do(site: Site) -> None:
     for table in ("firewall.rule", "node.firewall.rule", "firewall.group", "realm", "token", "backup", "account"):
         assert f"[[{table}]]" in imported
     site.build(imported)
-    site.pvegen(0, "run", "check")
+    [change] = re.findall(r"CHANGE +(.*)", site.pvegen(4, "run", "check"))
+    assert re.fullmatch(r"root-keys +root-key/\S+: take over", change)
