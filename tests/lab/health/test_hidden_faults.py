@@ -90,9 +90,12 @@ def test_a_clock_that_is_hours_off_fails_verify(nodes: Lab) -> None:
     assert own.status == 1 and re.search(r"pve1 is 10\d{3} s behind", own.stdout), own.stdout
 
 
-def test_a_disabled_backup_job_gets_a_note(nodes: Lab) -> None:
+def test_a_disabled_backup_job_fails_verify(nodes: Lab) -> None:
     nodes["pve2"].run("pvesh set /cluster/backup/nightly --enabled 0", timeout=120).check()
-    assert "also: backup job nightly is disabled" in verify_step(nodes, "backup").expect(0).stdout
+    try:
+        assert list_failures(nodes, "backup") == ["thing.disabled|thing=job/nightly"]
+    finally:
+        nodes["pve2"].run("pvesh set /cluster/backup/nightly --enabled 1", timeout=120).check()
 
 
 def test_a_nic_without_a_carrier_and_a_dead_dns_server_fail_verify(nodes: Lab) -> None:
