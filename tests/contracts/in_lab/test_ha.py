@@ -222,7 +222,7 @@ def test_disarmed_ha_rejects_maintenance_and_drops_migrations(cluster: Lab) -> N
     pve1.run(f"{MAINTENANCE} disable pve1 && qm migrate 100 pve2 --online").check()
     wait_for_queue(cluster)
     assert not read_manager_status(pve1).get("node_request", {}).get("pve1")
-    wait_for_service(cluster, "vm:100", state="freeze", node="pve1", cmd=["migrate", "pve2"])
+    wait_for_service(cluster, "vm:100", state="freeze", node="pve1", cmd=["migrate", "pve2", {}])
     # The migration is dropped when the service thaws.
     pve1.run("ha-manager crm-command arm-ha").check()
     wait_for_service(cluster, "vm:100", state="started", node="pve1", running=1, cmd=None)

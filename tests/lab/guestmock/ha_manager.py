@@ -80,7 +80,7 @@ class Manager:
             case ["migrate" | "relocate" as task, sid, node] if sid in self.services and node in self._list_online():
                 if node != self.services[sid]["node"] and not ha_rules.list_blockers(sid, node, self.services):
                     for one in {sid, *ha_rules.list_related(sid, "positive")} & self.services.keys():
-                        self.services[one]["cmd"] = [task, node]
+                        self.services[one]["cmd"] = [task, node, {}]  # with its options
             case ["stop", sid, timeout] if sid in self.services:
                 self.services[sid]["cmd"] = ["stop", timeout]
             case ["enable-node-maintenance", node] if "disarm" not in self.status and node in self._list_online():
@@ -147,7 +147,7 @@ class Manager:
         return self.services[sid]["state"] != state
 
     def _start_motion(self, sid: str, command: list[str]) -> bool:
-        task, node = command
+        task, node, *_ = command
         possible = task in MOVING and node in self._list_online() and node != self.services[sid]["node"]
         if possible:
             self._change(sid, task, target=node)
