@@ -98,8 +98,8 @@ def test_the_backup_server_recipe_creates_an_active_storage_and_its_job(
     reader = Reader(nodes, tmp_path)
     nodes["pve1"].put(backup_server.CLIENT_PATH, backup_server.CLIENT, 0o755)
     nodes.switch.ip("address add 10.0.0.8/24 dev sw0")
-    server = [sys.executable, backup_server.__file__, "10.0.0.8", str(certificate), "office", "pve@pbs", PASSWORD]
-    with closing(Holder([*nodes.switch.enter(), *server])):
+    server = [sys.executable, "-P", backup_server.__file__, "10.0.0.8", str(certificate)]
+    with closing(Holder([*nodes.switch.enter(), *server, "office", "pve@pbs", PASSWORD])):
         shown = reader.follow(text.replace(example, fingerprint))
         assert " active " in nodes["pve1"].run("pvesm status --storage pbs").check().stdout
     assert "storage pbs" in nodes["pve1"].read("/etc/pve/jobs.cfg")
