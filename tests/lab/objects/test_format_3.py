@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -38,6 +39,7 @@ def test_a_cluster_moves_to_format_3_and_follows_a_reverted_commit(lab: MakeLab,
     text = description(PVE, 1, tables=BASE + FIREWALL + RULE.format(8080)).replace("format = 3", "format = 2")
     nodes = lab(description(PVE, 1))
     node, workstation = nodes["pve1"], Administrator(nodes, tmp_path)
+    shutil.rmtree(tmp_path / "dist")  # 0.8.0 refuses the files of a later release
     for released in (text + FORMER, text):
         (tmp_path / "cluster.toml").write_text(released, "utf-8")
         apply_with_release(workstation)

@@ -42,7 +42,9 @@ def read_except_line(screen: str) -> str:
     print(screen)
     text = " ".join(screen.split())
     assert "job/nightly: the only backup job of 2 guests; found, not created by pvegen" in text
-    assert text.count("found, not created by pvegen") == len(FOUND) and f"undone: {len(FOUND) + 1}. " in text
+    assert text.count("found, not created by pvegen") == len(FOUND)
+    irreversible = FOUND - {"firewall/alias/office"} | {"group/ours"}
+    assert f"undone: {len(irreversible)}. " in text
     (line,) = re.findall(r"except = \[.*?\]", text)
     assert set(re.findall('"(.*?)"', line)) == FOUND
     return str(line)
