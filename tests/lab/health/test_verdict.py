@@ -126,7 +126,7 @@ def test_verify_reports_read_only_and_inactive_storages(imported_cluster: tuple[
     ).check()
     failed = verify_step(nodes, "pve1", "storage").expect(1)
     assert failed.failures == ["storage nas is not writable on this node"]
-    assert "also: storage missing is inactive on this node" in failed.stdout
+    assert "also: storage missing is inactive on this node" in verify_step(nodes, "pve1", "health").stdout
     node.run("pvesm remove missing && pvesm remove nas", timeout=120).check()
 
 
