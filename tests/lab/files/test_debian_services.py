@@ -68,6 +68,8 @@ def test_a_restart_applies_startup_settings_and_a_reload_that_stops_the_unit_fai
     offer_packages(node, *files)
     install = f"DEBIAN_FRONTEND=noninteractive apt-get -y --no-install-recommends install {EXPORTER} postfix"
     node.run(f"apt-get update && {install}", timeout=300).check()
+    # Proxmox's installer sets loopback-only, which would look like the described address.
+    node.run("postconf inet_interfaces=all && systemctl restart postfix", timeout=120).check()
 
     apply_tables(nodes, TABLES.format(port=9101, key="restart")).expect(0)
     wait_for_listeners(node, "127.0.0.1:9101", "127.0.0.1:25")

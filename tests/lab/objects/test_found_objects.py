@@ -77,7 +77,7 @@ def test_the_printed_except_line_keeps_all_found_objects(lab: MakeLab, tmp_path:
     assert read_except_line(node.run(ask, answers={"Type yes:": "no"}, timeout=600).stdout) == line
 
     renamed = re.sub(r'(?m)^name = ".*"', 'name = "renamed"', trimmed, count=1)
-    path.write_text(f"{renamed}\n[exclusive]\n{line}\n", "utf-8")
+    path.write_text(renamed.replace("\n[exclusive]\n", f"\n[exclusive]\n{line}\n"), "utf-8")
     refusal = administrator.run(1, *APPLY, "--only", "exclusive").stdout
     node.run(refusal.split("to the new name: ")[1].splitlines()[0]).check()
     assert "description of [datacenter]" in administrator.run(0, *APPLY).stdout
