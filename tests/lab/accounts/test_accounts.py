@@ -90,11 +90,11 @@ def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) 
             assert (done.returncode, done.stderr) == (status, ""), done.stdout
             return done.stdout
 
-        # A login by password adds the keys, and only a login by key disables passwords.
+        # A login by password adds the keys, and only a login by key disables passwords. Anna's password is pending.
         nodes.rebuild(describe(format_table("[ssh]", root_keys=[old], disable_password_login=True), account))
-        assert "TODO by hand" in run_script("root", "")
+        assert "TODO by hand" in run_script("root", "", status=2)
         assert workstation.can_log_in("root", "") and workstation.can_log_in("root", "old", "pve2")
-        assert "TODO by hand" not in run_script("anna", "anna")
+        assert "TODO by hand" not in run_script("anna", "anna", status=2)
         assert not workstation.can_log_in("root", "")
         nodes.call("pve1", "admit").expect(0)
         nodes.until(lambda: workstation.run("root", "", "true").returncode == 0, "admit allows the password", 30)
@@ -131,7 +131,8 @@ def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) 
         assert "TODO by plan" in run_script("root", "old", "apply --only root-keys", 2)
         assert all(workstation.can_log_in(*login) for login in (("anna", "anna"), ("root", "old"), ("root", "stray")))
         run_script("root", "new", "plan /root/plan --from accounts", 2)
-        assert sum(change.kind == "removal" for change in parse_changes(node.read("/root/plan"))) == 2
+        removals = {change.name for change in parse_changes(node.read("/root/plan")) if change.kind == "removal"}
+        assert removals == {"account/eve", f"root-key/{compute_fingerprint(stray)}", "user/anna@pam"}
         done = run_script("root", "new", "apply --plan /root/plan --from accounts")
         assert f"changed: root-key/{compute_fingerprint(stray)}" in done and "changed: account/eve" in done
         assert not any(

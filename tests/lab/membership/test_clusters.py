@@ -70,9 +70,9 @@ def assert_receipts_show_complete_cluster(lab: Lab, path: str = "/var/log/pvegen
 
 
 def read_service_starts(node: Node) -> str:
-    """Returns the start time and main PID of each service on the node."""
-    show = "systemctl show -p Id -p ExecMainStartTimestampMonotonic -p MainPID $(systemctl list-units --type=service --plain --no-legend | cut -d' ' -f1)"
-    return node.run(show).check().stdout
+    """Returns the start time and main PID of each service on the node, except those that a login starts."""
+    units = "systemctl list-units --type=service --plain --no-legend | cut -d' ' -f1 | grep -vE '^user(-runtime-dir)?@'"
+    return node.run(f"systemctl show -p Id -p ExecMainStartTimestampMonotonic -p MainPID $({units})").check().stdout
 
 
 def assert_apply_changes_nothing(lab: Lab) -> None:

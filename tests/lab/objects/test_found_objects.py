@@ -59,6 +59,8 @@ def test_the_printed_except_line_keeps_all_found_objects(lab: MakeLab, tmp_path:
     shutil.rmtree(tmp_path / "dist")
     assert "takes over" in administrator.run(0, "import", "10.0.0.11").stdout
     imported = path.read_text("utf-8")
+    assert "Rack 4" not in imported
+    imported = imported.replace("\n[datacenter]\n", '\n[datacenter]\ndescription = "Rack 4"\n')
     path.write_text(imported + format_table("[[group]]", name="ours"), "utf-8")
     (names,) = re.findall(r"existing objects: (.*?)\. ", administrator.run(0, *APPLY).stdout)
     assert set(names.split(", ")) == FOUND
