@@ -129,6 +129,6 @@ def onboard_eve(lab: Lab) -> None:
     with tempfile.TemporaryDirectory() as folder:
         administrator = Administrator(lab, Path(folder))
         administrator.build(describe(key=lab["pve1"].read("/root/eve.pub").strip()))
-        administrator.run(0, "run", "apply")
+        administrator.run(4, "run", "apply")  # her secrets are still missing
         administrator.run(0, "run", "secret", "user/eve@pve", given=f"{PASSWORD}\n")
         lab["pve1"].put("/root/eve.token", administrator.run(0, "run", "secret", "token/eve@pve!ci").stdout)

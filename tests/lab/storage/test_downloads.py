@@ -153,6 +153,7 @@ def test_files_are_copied_from_a_medium_that_is_not_needed_afterwards(nodes: Lab
     listed = run(nodes, f"rm /media/copy.*; pvesm list local; stat -c %A {ISO_DIRECTORY}/copy.iso")
     assert all(text in listed for text in ("local:iso/copy.iso", "local:vztmpl/copy.tar.zst", "-rw-r--r--"))
     call(nodes, 0, "verify", "--only", "downloads")
+    run(nodes, f"rm {ISO_DIRECTORY}/copy.iso")
 
 
 def test_another_file_stays_and_no_failure_stops_the_other_downloads(nodes: Lab) -> None:
