@@ -526,8 +526,8 @@ reach_selected_nodes() {
 describe_absent_nodes() {
     if is_word "$first_node" "$1"; then
         echo "Only the first node, $first_node, changes users, root's keys and other cluster-wide objects. If it" \
-            "stays away, move another [[node]] table to the top, then build and bundle again. Until then, anyone whom" \
-            'you have removed keeps their access to all nodes.'
+            "stays away, move another [[node]] table to the top, with its [[node.*]] tables. Then build and bundle" \
+            'again. Until then, anyone whom you have removed keeps their access to all nodes.'
     else
         echo "Anyone whose account or key you have removed can still log in to: $(join_words "$1")."
     fi
@@ -1029,14 +1029,16 @@ need_no_cluster_anywhere() {
         open_outside_login "$surveyed_node" || continue
         if grep -q -E -e ' (new|standalone)$' "$results/$surveyed_node.state"; then continue; fi
         finish 1 "Nothing was changed, because $surveyed_node is in a cluster, or has the remains of one." \
-            "If $here was reinstalled, move a member's [[node]] table to the top, and bundle the runbook of:" \
+            "If $here was reinstalled, move a member's [[node]] table to the top, with its [[node.*]] tables." \
+            'Then bundle the runbook of:' \
             "  pvegen diff --runbook DIR --replaced $here"
     done
     unseen_nodes=$(drop_words "$described_nodes" "$here $outside_nodes")
     if [ -z "$unseen_nodes" ]; then return 0; fi
     finish 1 "Nothing was changed, because these nodes may already have the cluster: $(join_words "$unseen_nodes")." \
         'When they accept a login, run:' "  $(format_same_command)" \
-        "If $here was reinstalled, it must not create a second cluster: move a member's [[node]] table to the top." \
+        "If $here was reinstalled, it must not create a second cluster." \
+        "Move a member's [[node]] table to the top, with its [[node.*]] tables." \
         'At a first set-up, you can instead visit the nodes in this order. Unpack the bundle at each, and run:' \
         "$(for visited_node in $described_nodes; do echo "  sh $visited_node.sh apply --ask"; done)"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a50c09ca53470669eb9f5db3682c1632b258d6e56ace68b1bbc11777fc1a4652'
+digest='a35957e16db26aa9048eaf5cc875f729b7a56dfa19bc2bc147ef89cbc11b1208'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1515,7 +1515,7 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating eed77c83f472284003de7f4eef162eed4d72f5d35853d06dab7027b11acf4cb4
+# CHAPTER creating 94e61d2536f512d782c90d9a5a78ccc3f9fe853cd1004275c8b99fb93e98792b
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -1567,11 +1567,11 @@ need_no_cluster_elsewhere() {
     silent_nodes=$(list_nodes_in_state silent)
     unchecked_nodes=$(list_nodes_in_state 'suspect idle silent')
     if [ -n "$found_members" ]; then
-        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If you do want a separate cluster: sh $again apply --new-cluster"
+        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member to the top of the description, with its [[node.*]] tables, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If you do want a separate cluster: sh $again apply --new-cluster"
     elif [ -n "$used_nodes" ]; then
-        stop "these nodes may already be in the cluster, because no fresh installation has their certificate: $used_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
+        stop "these nodes may already be in the cluster, because no fresh installation has their certificate: $used_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, with its [[node.*]] tables, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
     elif [ -n "$suspect_nodes" ] && [ "$call" = apply ] && ! is_second_cluster_risk_accepted; then
-        stop "these nodes may already be in the cluster, because they accept no login, and their corosync port (UDP 5405) is open or filtered: $suspect_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
+        stop "these nodes may already be in the cluster, because they accept no login, and their corosync port (UDP 5405) is open or filtered: $suspect_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, with its [[node.*]] tables, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
     fi
 }
 
@@ -8560,7 +8560,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 9cbb749c85b2d10ff8dc76a97b5b23e5d45c14a32b1bafd00f24b97a25a26637
+# RUNTIME 0.17.0 etcnet 8ed3b24cade08a562eee2d07e34c4f4474ad533c29434dec376ee174a14a89c6
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -20088,7 +20088,7 @@ need_cluster_build() {
     if grep -q -x -e "$1" /etc/pve/pvegen-builds; then
         need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
     else
-        need_failed --fault "build.unrecorded|first=$2" "the first node, $2, has not applied this build, so cluster-wide objects such as users are not checked" "Apply the current description to $2 and to this node. If $2 is off, first move another [[node]] table to the top."
+        need_failed --fault "build.unrecorded|first=$2" "the first node, $2, has not applied this build, so cluster-wide objects such as users are not checked" "Apply the current description to $2 and to this node. If $2 is off, first move another [[node]] table to the top, with its [[node.*]] tables."
     fi
 }
 

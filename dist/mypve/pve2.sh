@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='520ae557b89e856652df890d70ce13b1793ec78c9906fb1a8f654761115f2d8c'
+digest='d09991d341c19ecf5e3feab534c7b8a3c844155840946e750ec2c0882b477f05'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -6659,7 +6659,7 @@ list_replication_targets() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.17.0 etcnet 9cbb749c85b2d10ff8dc76a97b5b23e5d45c14a32b1bafd00f24b97a25a26637
+# RUNTIME 0.17.0 etcnet 8ed3b24cade08a562eee2d07e34c4f4474ad533c29434dec376ee174a14a89c6
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -18187,7 +18187,7 @@ need_cluster_build() {
     if grep -q -x -e "$1" /etc/pve/pvegen-builds; then
         need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
     else
-        need_failed --fault "build.unrecorded|first=$2" "the first node, $2, has not applied this build, so cluster-wide objects such as users are not checked" "Apply the current description to $2 and to this node. If $2 is off, first move another [[node]] table to the top."
+        need_failed --fault "build.unrecorded|first=$2" "the first node, $2, has not applied this build, so cluster-wide objects such as users are not checked" "Apply the current description to $2 and to this node. If $2 is off, first move another [[node]] table to the top, with its [[node.*]] tables."
     fi
 }
 

@@ -108,8 +108,8 @@ reach_selected_nodes() {
 describe_absent_nodes() {
     if is_word "$first_node" "$1"; then
         echo "Only the first node, $first_node, changes users, root's keys and other cluster-wide objects. If it" \
-            "stays away, move another [[node]] table to the top, then build and bundle again. Until then, anyone whom" \
-            'you have removed keeps their access to all nodes.'
+            "stays away, move another [[node]] table to the top, with its [[node.*]] tables. Then build and bundle" \
+            'again. Until then, anyone whom you have removed keeps their access to all nodes.'
     else
         echo "Anyone whose account or key you have removed can still log in to: $(join_words "$1")."
     fi

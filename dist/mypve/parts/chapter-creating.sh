@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating eed77c83f472284003de7f4eef162eed4d72f5d35853d06dab7027b11acf4cb4
+# CHAPTER creating 94e61d2536f512d782c90d9a5a78ccc3f9fe853cd1004275c8b99fb93e98792b
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -52,11 +52,11 @@ need_no_cluster_elsewhere() {
     silent_nodes=$(list_nodes_in_state silent)
     unchecked_nodes=$(list_nodes_in_state 'suspect idle silent')
     if [ -n "$found_members" ]; then
-        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If you do want a separate cluster: sh $again apply --new-cluster"
+        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member to the top of the description, with its [[node.*]] tables, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If you do want a separate cluster: sh $again apply --new-cluster"
     elif [ -n "$used_nodes" ]; then
-        stop "these nodes may already be in the cluster, because no fresh installation has their certificate: $used_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
+        stop "these nodes may already be in the cluster, because no fresh installation has their certificate: $used_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, with its [[node.*]] tables, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
     elif [ -n "$suspect_nodes" ] && [ "$call" = apply ] && ! is_second_cluster_risk_accepted; then
-        stop "these nodes may already be in the cluster, because they accept no login, and their corosync port (UDP 5405) is open or filtered: $suspect_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
+        stop "these nodes may already be in the cluster, because they accept no login, and their corosync port (UDP 5405) is open or filtered: $suspect_nodes. This node would then create a second cluster, and two clusters can never be merged" "Run there: pvecm status. If one is a member, move its [[node]] table to the top of the description, with its [[node.*]] tables, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If none is a member: sh $again apply --new-cluster"
     fi
 }
 

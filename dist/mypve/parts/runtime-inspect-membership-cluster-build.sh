@@ -16,7 +16,7 @@ need_cluster_build() {
     if grep -q -x -e "$1" /etc/pve/pvegen-builds; then
         need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
     else
-        need_failed --fault "build.unrecorded|first=$2" "the first node, $2, has not applied this build, so cluster-wide objects such as users are not checked" "Apply the current description to $2 and to this node. If $2 is off, first move another [[node]] table to the top."
+        need_failed --fault "build.unrecorded|first=$2" "the first node, $2, has not applied this build, so cluster-wide objects such as users are not checked" "Apply the current description to $2 and to this node. If $2 is off, first move another [[node]] table to the top, with its [[node.*]] tables."
     fi
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a50c09ca53470669eb9f5db3682c1632b258d6e56ace68b1bbc11777fc1a4652'
+digest='a35957e16db26aa9048eaf5cc875f729b7a56dfa19bc2bc147ef89cbc11b1208'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
