@@ -18,6 +18,9 @@ from pvegen.shell.rendered_script import RenderedScript
 
 pytestmark = pytest.mark.slow
 
+EMPTY_LIST_CHECKS = "SC2119,SC2120"
+"""The checks that a built folder's .shellcheckrc disables: they object to a call whose described list is empty."""
+
 # pve1 creates the cluster, pve2 joins and admits pve3, pve3 only joins.
 CHAIN = 'joins = "pve2"\n'
 BY_API = ('domain = "example.org"', 'domain = "example.org"\njoin = "api"')
@@ -43,7 +46,7 @@ ROLES = {
     + PLUGIN,
     "disks-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + DISKS,
     "exclusive-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
-    + '[exclusive]\ntables = ["user"]\n',
+    + '[exclusive]\ntables = ["user", "account", "ssh.root_keys"]\n',
     "files-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
     + "".join(f'[[file]]\npath = "/etc/{name}.d/a"\ncontent = ""\n' for name in ("ssh/sshd_config", "sudoers"))
     + '[[file]]\npath = "/etc/relay"\nsecret = true\nrun = ["postmap", "$a"]\nvalidate = ["test", "-s", "%s"]\n'
@@ -71,10 +74,9 @@ DESCRIPTIONS = [
 def check_scripts(scripts: Iterable[RenderedScript]) -> list[str]:
     """Returns the findings in one script for each combination of chapters."""
     findings = []
+    command = [*lint.build_shellcheck_command(), f"--exclude={EMPTY_LIST_CHECKS}"]
     for script in {tuple(chapter.name for chapter in one.chapters): one for one in scripts}.values():
-        done = subprocess.run(
-            lint.build_shellcheck_command(), input=script.text, capture_output=True, text=True, check=False
-        )
+        done = subprocess.run(command, input=script.text, capture_output=True, text=True, check=False)
         findings += [
             f"{script.node}.sh:{c['line']}: SC{c['code']} {c['message']}" for c in json.loads(done.stdout)["comments"]
         ]
@@ -102,6 +104,7 @@ def test_scripts_of_the_examples_pass_shellcheck(path: Path) -> None:
 @pytest.mark.slow
 def test_shellcheck_passes_without_options_in_a_built_folder(tmp_path: Path) -> None:
     description = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+    description += '[exclusive]\ntables = ["account"]\n'  # with an empty list of accounts
     workstation.write_build(description.replace("[cluster]\n", "[cluster]\ncommit_scripts = false\n"), tmp_path)
     command = [lint.build_shellcheck_command()[0], "pve1.sh", "all_nodes.sh"]
     folder = tmp_path / "dist" / "small"
