@@ -220,6 +220,7 @@ def test_interrupted_cephfs_and_mds_creation_is_finished_or_reported(nodes: Ceph
     run_advice(nodes, "pve3", done)
     run_step(nodes, "apply", "pve3").expect(0)
     nodes.wait_until_healthy()
+    run_step(nodes, "apply").expect(0)  # verify requires that the first node has this build
     run_step(nodes, "verify", "pve3").expect(0)
     # The pools of a removed file system hold its data.
     nodes.ceph("fs", "fail", "more")
