@@ -5,7 +5,7 @@ from sandbox import diff_trees
 
 from lab.advice import extract_command
 from lab.conftest import MakeLab
-from lab.descriptions import TARGETS
+from lab.descriptions import PVE, TARGETS
 from lab.network_change_support import (
     SILENT,
     Administrator,
@@ -30,6 +30,9 @@ from lab.network_change_support import (
 pytestmark = pytest.mark.lab
 
 target = pytest.mark.parametrize("target", TARGETS)
+
+CONNECT_GUEST = "ip link add tap100i0 type veth peer name guest && ip link set tap100i0 master vmbr0 up"
+FIND_GUEST = "ip link show master vmbr0 | grep tap100i0"
 
 
 @target
@@ -144,20 +147,34 @@ def test_apply_finishes_if_its_ssh_session_dies_during_the_network_change(lab: M
     assert run_bridge_step(nodes).expect(0).changes == 0
 
 
+@pytest.mark.real
+def test_the_ifreload_of_proxmox_keeps_a_guest_connected(lab: MakeLab) -> None:
+    nodes = start_without_bridge(lab, PVE)
+    node = nodes["pve1"]
+    run_bridge_step(nodes).expect(0)
+    node.run(CONNECT_GUEST).check()
+    use_unreachable_gateway(nodes)
+    set_gateway_responding(nodes)
+    run_bridge_step(nodes).expect(0)
+    assert has_new_network(node, SILENT)
+    node.run(FIND_GUEST).check()
+
+
+@pytest.mark.mock_only
 @target
 def test_change_of_a_bridge_with_guests_is_refused_and_works_at_the_next_boot(lab: MakeLab, target: str) -> None:
-    """A change of a bridge with a guest port is refused. As advised, it is then applied at the next boot."""
+    """Debian's ifreload and etcnet would detach the guest's port. As advised, the change is made at the next boot."""
     nodes = start_without_bridge(lab, target)
     node = nodes["pve1"]
     run_bridge_step(nodes).expect(0)
-    node.run("ip link add tap100i0 type veth peer name guest && ip link set tap100i0 master vmbr0 up").check()
+    node.run(CONNECT_GUEST).check()
     disk, before = snapshot_network_files(node), read_network(node)
     use_unreachable_gateway(nodes)
     set_gateway_responding(nodes)
     done = run_bridge_step(nodes).expect(78)
     assert done.failures == ["bridge: the network change would disconnect guests: tap100i0 on vmbr0"], done
     assert read_network(node) == before and diff_trees(disk, snapshot_network_files(node)) == []
-    node.run("ip link show master vmbr0 | grep tap100i0").check()
+    node.run(FIND_GUEST).check()
     run_bridge_step(nodes, *extract_command(done, "apply --activate reboot").split()[1:]).expect(1)
     assert read_network(node) == before
     node.reboot()
