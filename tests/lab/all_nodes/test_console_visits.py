@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 from pathlib import Path
 
 import pytest
@@ -100,5 +101,7 @@ def test_one_visit_to_each_node_forms_a_cluster_and_one_command_changes_its_user
 @pytest.mark.real
 def test_a_real_console_confirms_the_firewall_on_the_same_terminal(lab: MakeLab) -> None:
     node = lab(description("pve-9", 1, tables=f'[firewall]\nmanagement = ["10.0.0.1"]\n{ANNA}'))["pve1"]
-    assert QUESTION in visit(node, f"({at_real_console('sh pve1.sh apply --ask')})")
+    # script provides a terminal of the node's own, which can be mounted there.
+    command = ["script", "--quiet", "--return", "--command", at_real_console("sh pve1.sh apply --ask"), "/dev/null"]
+    assert QUESTION in visit(node, shlex.join(command))
     assert "enable: 1" in node.read(CLUSTER_FW)

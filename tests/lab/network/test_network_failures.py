@@ -156,8 +156,8 @@ def test_the_ifreload_of_proxmox_keeps_a_guest_connected(lab: MakeLab) -> None:
     use_unreachable_gateway(nodes)
     set_gateway_responding(nodes)
     run_bridge_step(nodes).expect(0)
+    node.run(f"{FIND_GUEST} && ip link delete tap100i0").check()
     assert has_new_network(node, SILENT)
-    node.run(FIND_GUEST).check()
 
 
 @pytest.mark.mock_only
