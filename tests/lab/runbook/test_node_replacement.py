@@ -17,6 +17,8 @@ from lab.offboarding import Administrator, get_address
 pytestmark = [pytest.mark.lab, pytest.mark.real]
 
 CEPH_WAIT = "wait until Ceph notices"
+LOCAL_DISK_FAULT = "HA cannot recover guest 100"
+"""The fault that remains while the HA guest has a local disk, and the cluster has two nodes."""
 
 # A file system in memory takes the place of the data disk. The storage is active only while it is mounted.
 MOUNT_DATA_DISK = (
@@ -53,6 +55,11 @@ def run(node: Node, command: str) -> str:
 def apply(administrator: Administrator, status: int) -> str:
     result = administrator.run(status, "apply", "--yes", "--no-lint")
     return result.stdout + result.stderr
+
+
+def assert_guest_is_back(administrator: Administrator) -> None:
+    output = administrator.run(4, "verify", "--no-lint").stdout
+    assert LOCAL_DISK_FAULT in output and "manual action needed" not in output
 
 
 def wait_for_lost_quorum(nodes: Lab, name: str) -> None:
@@ -113,7 +120,7 @@ def test_the_first_node_is_replaced_with_its_guest_and_then_remains_alone(lab: M
     run(pve1, command)
     run(pve1, "qm start 100 && ha-manager add vm:100")
     run(pve2, "qm status 101 | grep -q running")  # change.sh has printed its start
-    administrator.run(0, "verify", "--no-lint")
+    assert_guest_is_back(administrator)
 
     nodes.until(lambda: "lrm pve1 (active" in pve1.run("ha-manager status").stdout, "HA is active", 180, every=5)
     (tmp_path / "cluster.toml").write_text(head + first)
@@ -150,7 +157,7 @@ def remove_job_to_former_node(administrator: Administrator, nodes: Lab) -> None:
     pve1 = nodes["pve1"]
     run(pve1, "mkdir /etc/pve/nodes/pve3")
     pve1.run("cat >/etc/pve/replication.cfg", stdin="local: 101-0\n\ttarget pve3\n\tsource pve1\n").check()
-    follow_change(nodes, "pve1", apply(administrator, 0))
+    follow_change(nodes, "pve1", apply(administrator, 4))
     assert "pve3" not in run(pve1, "cat /etc/pve/replication.cfg; ls /etc/pve/nodes")
 
 
@@ -167,7 +174,7 @@ def test_the_ha_guest_of_a_dead_node_returns_by_the_printed_advice(lab: MakeLab,
     run(nodes["pve2"], "ha-manager add vm:100")
     wait_for_ha_status(nodes, "pve1", "service vm:100 (pve2, started)")
     run(pve1, "systemctl start pve-ha-crm")
-    apply(administrator, 0)
+    assert LOCAL_DISK_FAULT in apply(administrator, 4)
 
     nodes["pve2"].cut_power()
     nodes.reinstall("pve2", text)
@@ -186,7 +193,7 @@ def test_the_ha_guest_of_a_dead_node_returns_by_the_printed_advice(lab: MakeLab,
     for command in commands:
         run(pve2, command)
     nodes.until(lambda: "running" in pve2.run("qm status 100").stdout, "the guest runs on pve2", 300, every=5)
-    administrator.run(0, "verify", "--no-lint")
+    assert_guest_is_back(administrator)
     assert "pve2-saved" not in run(pve1, "journalctl -u pve-ha-crm")
 
     revoke_permission_of_lost_guest(administrator, pve1)
