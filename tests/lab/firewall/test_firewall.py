@@ -128,23 +128,21 @@ def test_a_rule_that_locks_the_workstation_out_of_another_node_is_reverted(site:
     assert not site.can_connect("10.0.0.11", 9200)
 
 
-def test_a_change_that_cuts_corosync_is_reverted_although_the_script_was_killed(site: Site) -> None:
-    """An undescribed rule in the group pvegen starts to match corosync when its alias changes."""
-    first = site.nodes["pve1"]
-    first.run(
-        f"sed -i 's/^.group pvegen.$/&\\nIN DROP -source spare -p udp\\nOUT DROP -dest spare -p udp/' {CLUSTER_FW}"
-    ).check()
+def test_a_change_is_reverted_although_corosync_is_cut_and_the_script_was_killed(site: Site) -> None:
+    """No description can block corosync, so a rule of iptables does it while the change is on trial."""
+    first, blocking_rule = site.nodes["pve1"], "INPUT -p udp -j DROP"
     before = first.run(ALL_FILES).stdout
     site.nodes.rebuild(describe().replace("192.0.2.1", "10.0.0.8/29"))
     first.run("systemd-run --unit applying sh /root/pve1.sh apply --only firewall").check()
     first.run(f"{ON_TRIAL}; systemctl kill -s KILL applying", timeout=300).check()
     for node in site.nodes.node.values():
-        # Tracked connections would pass.
-        node.run("conntrack -D -p udp").check()
+        node.run(f"iptables -w -I {blocking_rule}").check()
     opened = "iptables -S INPUT | grep -q 5404:5412"
     first.run(f"until {opened}; do sleep 1; done", timeout=60).check()
     for node in site.nodes.node.values():
         node.run(f"while [ -e {GUARD} ]; do sleep 1; done; ! {opened}", timeout=300).check()
+    for node in site.nodes.node.values():
+        node.run(f"iptables -w -D {blocking_rule}").check()
     assert first.run(ALL_FILES).stdout == before
     assert not site.can_connect("10.0.0.11", 9200)
     site.nodes.until_whole()
