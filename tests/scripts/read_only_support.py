@@ -43,6 +43,8 @@ _QUERY = re.compile(r"^\d+ +(<\.\.\. )?(access|faccessat2?|setsockopt)\b")
 _EMPTY_REQUEST = "msg=[{nlmsg_len=32, nlmsg_type=RTM_NEWLINK,"
 # The kernel shows the firewall's rules only to a process that may also change them.
 _RULE_READER = re.compile(r'^(\d+) +execve\("[^"]*", \[("ip6?tables(?:-legacy|-nft)?-save"|"nft", "list", "ruleset")\]')
+# chronyc receives its answers on a socket of its own, and uses UDP if it cannot create one (open_io in client.c).
+_CHRONYC_SOCKET = re.compile(r'"/run/chrony/chronyc\.\w+\.sock"')
 _SIGNAL = re.compile(r"^\d+ +(?:kill|tgkill)\(-?([1-9]\d*), (?:\d+, )?SIG")
 
 
@@ -65,6 +67,7 @@ def run_confined(node: Machine, *command: str, writable: Sequence[str] = ()) -> 
     calls = node.read(TRACE).splitlines()
     own_processes = {line.split()[0] for line in calls}
     denied = [line for line in calls if _DENIED.search(line) and not _QUERY.match(line)]
+    denied = [line for line in denied if not _CHRONYC_SOCKET.search(line)]
     rule_readers = {started[1] for started in map(_RULE_READER.match, calls) if started}
     denied = [line for line in denied if _EMPTY_REQUEST not in line and line.split()[0] not in rule_readers]
     denied += [line for line in calls if (signal := _SIGNAL.match(line)) and signal[1] not in own_processes]

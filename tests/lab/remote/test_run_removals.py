@@ -37,7 +37,7 @@ name = "web/shop"
 
 
 def test_dropped_and_undescribed_objects_are_removed(lab: MakeLab, tmp_path: Path) -> None:
-    """First by the printed commands and change.sh, then by `run apply` with an imported exclusive description."""
+    """First by the printed commands, then by `run apply` with an imported exclusive description."""
     nodes = lab(HEAD + ANNA + DROPPED)
     node, workstation = nodes["pve1"], SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
     source = tmp_path / "cluster.toml"
@@ -51,16 +51,14 @@ def test_dropped_and_undescribed_objects_are_removed(lab: MakeLab, tmp_path: Pat
     def list_accounts() -> list[str]:
         return [line for line in node.read("/etc/pve/user.cfg").splitlines() if line and "root@pam" not in line]
 
-    run(0, "run", "apply")
+    run(4, "run", "apply")  # the token is waiting for its secret
     node.run("pveum user token add anna@pve ci --privsep 0").check()
 
     source.write_text(source.read_text("utf-8").replace(DROPPED, ""), "utf-8")
-    dropped = json.loads(run(0, "diff", "--format", "json", "--runbook", "change"))["dropped"]
-    assert run(0, "build", "--no-lint").count("stays active") == len(dropped) == 4
-    node.run(dropped[0]["command"]).check()
-    node.put("/root/change.sh", (tmp_path / "change/change.sh").read_text("utf-8"))
-    for step in "123":
-        node.run(["sh", "/root/change.sh", step]).check()
+    dropped = json.loads(run(0, "diff", "--format", "json"))["dropped"]
+    assert [one["fate"] for one in dropped] == ["removed"] * 4
+    for one in dropped:
+        node.run(one["command"]).check()
     assert [line.split(":")[:2] for line in list_accounts()] == [["user", "anna@pve"]]
 
     # A user of a deleted realm cannot be described.

@@ -40,7 +40,7 @@ def test_each_kind_of_secret_is_set_from_the_workstation(lab: MakeLab, tmp_path:
     node, pair = nodes["pve1"], Authority(tmp_path).issue()
     workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
     applied = workstation.pvegen("run", "apply")
-    assert applied.returncode == 0 and ".sh secret" not in applied.stdout, applied.stdout + applied.stderr
+    assert applied.returncode == 4 and ".sh secret" not in applied.stdout, applied.stdout + applied.stderr
     missing = workstation.pvegen("run", "secret")
     assert missing.returncode == 4 and missing.stderr.count("\n  pvegen run secret ") == 4, missing.stderr
 
