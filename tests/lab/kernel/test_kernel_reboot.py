@@ -66,13 +66,13 @@ def test_run_update_migrates_the_guest_and_reboots_one_node_at_a_time(lab: MakeL
     nodes.rebuild(description(PVE, 3, tables=KERNEL))
     workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
 
-    def run(action: str) -> str:
+    def run(action: str, status: int = 0) -> str:
         with workstation.begin("run", action) as process:
             output, _ = process.communicate(timeout=1800)
-        assert process.returncode == 0, output
+        assert process.returncode == status, output
         return output
 
-    applied = run("apply")
+    applied = run("apply", 4)
     guest(nodes, "pve1", 100, memory=MEMORY)
     before = running(nodes)
     assert "A reboot is pending on: pve1, pve2, pve3." in applied and "pvegen run update" in applied
