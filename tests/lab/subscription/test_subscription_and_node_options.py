@@ -45,9 +45,9 @@ def test_a_first_apply_asks_for_the_keys_and_sets_the_options_after_the_join(lab
     assert nodes.call("pve2", "apply", "--only", "node-options").expect(0).changes == 0
     workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
     with Terminal(workstation.words("apply", "--no-lint"), tmp_path, workstation.env, 900) as terminal:
+        terminal.answer("Type yes: ", "yes\n")
         terminal.answer("subscription of pve1: ", f"{KEY}\n")
         terminal.answer("subscription of pve2: ", f"{SECOND_KEY}\n")
-        terminal.answer("Type yes: ", "yes\n")
         assert terminal.finish() == 0
     assert read_options(nodes) == {
         "description": f"{NOTES}\n",
