@@ -71,6 +71,7 @@ def test_ceph_options_are_applied_once_changed_and_imported() -> None:
         nodes.rebuild(commented_toml.dump_commented_toml(data, notes))
         nodes.call("pve1", "check", "--only", "ceph").expect(0)
 
-        nodes.rebuild(head + TABLES.replace('"nvme"', '"ssd"').replace("false", "true").replace("size = 2", "size = 3"))
+        larger = TABLES.replace("size = 2\nmin_size = 1", "size = 3\nmin_size = 2")
+        nodes.rebuild(head + larger.replace('"nvme"', '"ssd"').replace("false", "true"))
         failures = nodes.call("pve1", "verify", "--only", "ceph").stdout
         assert all(f"# id: ceph.{name}" in failures for name in ("osd_class", "osd_encryption", "default")), failures
