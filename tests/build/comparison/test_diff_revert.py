@@ -51,7 +51,7 @@ def test_git_revert_is_announced(repository: Path, paths: tuple[str, ...]) -> No
     git(repository, "revert", "--no-edit", "HEAD")
     for options in ((), ("--since", "HEAD~"), ("--format", "markdown")):
         [warning] = [line for line in diff(repository, *options).splitlines() if "--take-back" in line]
-        assert first in warning and "sh pve2.sh apply --take-back" in warning
+        assert first in warning and "sh pve2.sh apply --ask --take-back" in warning
         assert "pvegen apply --node pve2 --take-back" in warning
     assert json.loads(diff(repository, "--format", "json"))["reverted"] == {"pve2": first}
 
