@@ -38,6 +38,8 @@ pg_num_min = 4
 target_size = "1GiB"
 target_size_ratio = 0.25
 """
+COPIES = '[[storage]]\nid = "copies"\ntype = "nfs"\nserver = "10.0.0.5"\nexport = "/srv"\n[copies]\nstorage = "copies"\n'
+"""An encrypted OSD needs scheduled copies, which hold its key."""
 
 
 def test_ceph_options_are_applied_once_changed_and_imported() -> None:
@@ -72,6 +74,6 @@ def test_ceph_options_are_applied_once_changed_and_imported() -> None:
         nodes.call("pve1", "check", "--only", "ceph").expect(0)
 
         larger = TABLES.replace("size = 2\nmin_size = 1", "size = 3\nmin_size = 2")
-        nodes.rebuild(head + larger.replace('"nvme"', '"ssd"').replace("false", "true"))
+        nodes.rebuild(head + larger.replace('"nvme"', '"ssd"').replace("false", "true") + COPIES)
         failures = nodes.call("pve1", "verify", "--only", "ceph").stdout
         assert all(f"# id: ceph.{name}" in failures for name in ("osd_class", "osd_encryption", "default")), failures
