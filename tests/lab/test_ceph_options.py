@@ -38,7 +38,9 @@ pg_num_min = 4
 target_size = "1GiB"
 target_size_ratio = 0.25
 """
-COPIES = '[[storage]]\nid = "copies"\ntype = "nfs"\nserver = "10.0.0.5"\nexport = "/srv"\n[copies]\nstorage = "copies"\n'
+COPIES = (
+    '[[storage]]\nid = "copies"\ntype = "nfs"\nserver = "10.0.0.5"\nexport = "/srv"\n[copies]\nstorage = "copies"\n'
+)
 """An encrypted OSD needs scheduled copies, which hold its key."""
 
 
