@@ -22,7 +22,8 @@ rule = [{ type = "in", action = "ACCEPT", macro = "SSH", source = "+management" 
 """
 # The ports of `allow` would come after the final DROP, so these are rules, as the refusal advises.
 CEPH_RULES = "".join(
-    f'{{ type = "in", action = "ACCEPT", source = "10.0.0.0/24", proto = "tcp", dport = "{port}" }}, '
+    f'{{ type = "{direction}", action = "ACCEPT", {peer} = "10.0.0.0/24", proto = "tcp", dport = "{port}" }}, '
+    for direction, peer in (("in", "source"), ("out", "dest"))
     for port in ("3300", "6789", "6800:7300")
 )
 
