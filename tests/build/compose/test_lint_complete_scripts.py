@@ -13,12 +13,13 @@ from helpers.account_support import ALL_KEY_OPTIONS, format_table, make_key
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, EXAMPLE_CA, PLUGIN
 from scripts.disks_support import format_dataset_table, format_pool_table
 
+from pvegen.output.parts import SHELLCHECK_SETTINGS
 from pvegen.shell import lint
 from pvegen.shell.rendered_script import RenderedScript
 
 pytestmark = pytest.mark.slow
 
-EMPTY_LIST_CHECKS = "SC2119,SC2120"
+EMPTY_LIST_CHECKS = SHELLCHECK_SETTINGS.decode().partition("\ndisable=")[2].strip()
 """The checks that a built folder's .shellcheckrc disables: they object to a call whose described list is empty."""
 
 # pve1 creates the cluster, pve2 joins and admits pve3, pve3 only joins.
