@@ -58,7 +58,9 @@ def _make_layer(path: Path, root: Path, packages: Sequence[str]) -> None:
     for part in ("upper", "work", "root"):
         (new / part).mkdir(mode=0o755, parents=True)
     try:
-        words = [*debian_root.ISOLATED, "dash", "-ec", _INSTALL, "install", str(new), str(root), *packages]
+        # The layer lacks the machine's TMPDIR, and maintainer scripts call mktemp.
+        shell = ["env", "-u", "TMPDIR", *debian_root.ISOLATED, "dash"]
+        words = [*shell, "-ec", _INSTALL, "install", str(new), str(root), *packages]
         done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             raise debian_root.RootBuildError(
