@@ -26,7 +26,9 @@ from .switch import Switch
 from .systems import HERE, build_mock_data, format_unit_file, is_hidden, load_system, write_layer
 from .trees import Entry, Tree, read_tree
 
+# `unshare --boottime` writes to /proc, which is read-only under `make mutants`. The node does not see this mount.
 _DISK = """
+mount -t proc proc /proc &&
 mount -t tmpfs -o nodev,mode=755,size="$2" node-disk "$1" &&
 mkdir "$1/layer" "$1/upper" "$1/work" "$1/root" "$1/standin" && chmod 755 "$1"/* && echo ready && exec cat >/dev/null
 """

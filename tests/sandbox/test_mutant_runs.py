@@ -8,9 +8,12 @@ import sys
 from pathlib import Path
 
 import pytest
+from mutants.__main__ import build_pytest_command, isolate_project, parse_options
 from mutants.isolation import Isolation
 from mutants.runner import Outcome, Runner, Verdict
 from mutants.selection import list_mutants
+
+from sandbox.base import get_base_root
 
 pytestmark = pytest.mark.sandbox
 
@@ -94,6 +97,14 @@ def test_processes_and_variables_from_outside_are_invisible(
 
 def test_the_time_limit_ends_a_command(isolation: Isolation) -> None:
     assert isolation.run(["sleep", "infinity"], seconds=0.5).status is None
+
+
+def test_a_sandbox_boots_in_the_isolation(tmp_path: Path) -> None:
+    get_base_root()
+    test = "tests/sandbox/test_isolation.py::test_only_network_settings_are_writable_in_proc_and_sys"
+    command = [*build_pytest_command(parse_options(["--tests", test])), test]
+    result = isolate_project(tmp_path).run(command, PATIENCE)
+    assert result.status == 0, result.output
 
 
 def judge_limit(isolation: Isolation, project: Path, assertion: str) -> Outcome:
