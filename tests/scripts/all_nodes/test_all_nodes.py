@@ -188,9 +188,9 @@ def test_a_key_login_to_another_node_is_no_proof_for_this_one(tmp_path: Path) ->
         node = nodes["pve1"]
         fingerprint = node.run("ssh-keygen -l -f -", stdin=key).stdout.split()[1]
         login = {"PVEGEN_LOGIN": f"account anna\nssh anna publickey {fingerprint}"}
-        # The first run adds her key.
-        for is_disabled in (False, True):
-            node.run("sh /root/pve1.sh apply", env=login, timeout=300).check()
+        # The first run adds her key, and leaves the password logins as a task.
+        for status, is_disabled in ((2, False), (0, True)):
+            assert node.run("sh /root/pve1.sh apply", env=login, timeout=300).status == status
             assert ("mypve: password login" in node.read("/etc/ssh/sshd_config")) == is_disabled
 
 

@@ -80,7 +80,7 @@ def test_a_reinstalled_first_node_creates_no_second_cluster(nodes: Nodes, tmp_pa
     nodes["pve2"].run("systemctl start pve-cluster && pvecm create mypve").check()
     medium = Medium(nodes["pve1"], tmp_path)
     medium.carry(describe(2))
-    assert medium.run(1, f"{APPLY} --node pve1", ANSWERS).endswith("sh pve1.sh apply --ask")
+    assert medium.run(1, f"{APPLY} --node pve1", ANSWERS).endswith("pvegen diff --runbook DIR --replaced pve1")
     assert not is_member(nodes["pve1"])
 
 

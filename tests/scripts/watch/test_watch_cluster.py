@@ -117,7 +117,9 @@ def test_findings_that_were_accepted_under_a_release_stay_accepted(cluster: Node
         with inject_drift(box, "systemctl stop crond", "systemctl start crond"):
             for step in ("create", "services", "watch"):
                 support.run(box, "watch", "accept", step, path="/root/released.sh", tap=False).expect(0)
-            cluster.apply("pve1", "--only", "time").expect(0)
+            # The release has written the files of these steps in its own way.
+            for step in ("time", "root-login"):
+                cluster.apply("pve1", "--only", step).expect(0)
             assert (run_scheduled_check(box).status, fetch_mails(box)) == (0, [])
             report = " ".join(cluster.call("pve1", "watch", tap=False).expect(0).stdout.split())
             for finding in ("link 1 to pve2 is down", "crond is not running", "pve3 is offline"):
