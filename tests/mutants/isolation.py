@@ -13,6 +13,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from sandbox.harness import build_uptime_options
+
 _NAMESPACES = ("unshare", "--mount", "--pid", "--net", "--uts", "--ipc", "--fork", "--kill-child")
 _MEMORY_LIMIT = 4 << 30
 _SYSTEM_FOLDERS = ("/usr", "/var")
@@ -38,7 +40,15 @@ class Isolation:
         layers = [str(path) for target, source in sorted(self._folders.items()) for path in (source, target)]
         environment = {"PATH": f"{os.environ['PATH']}:/usr/sbin:/sbin", "HOME": "/root", "LC_ALL": "C.UTF-8"}
         with tempfile.TemporaryDirectory(prefix="mutant-") as box:
-            words = ["setpriv", "--pdeathsig", "KILL", "prlimit", f"--data={_MEMORY_LIMIT}", *_NAMESPACES]
+            words = [
+                "setpriv",
+                "--pdeathsig",
+                "KILL",
+                "prlimit",
+                f"--data={_MEMORY_LIMIT}",
+                *_NAMESPACES,
+                *build_uptime_options(),
+            ]
             words += ["sh", str(Path(__file__).with_name("isolate.sh")), box, str(self._working_folder), *layers]
             try:
                 done = subprocess.run(

@@ -26,9 +26,7 @@ from .switch import Switch
 from .systems import HERE, build_mock_data, format_unit_file, is_hidden, load_system, write_layer
 from .trees import Entry, Tree, read_tree
 
-# `unshare --boottime` writes to /proc, which is read-only under `make mutants`. The node does not see this mount.
 _DISK = """
-mount -t proc proc /proc &&
 mount -t tmpfs -o nodev,mode=755,size="$2" node-disk "$1" &&
 mkdir "$1/layer" "$1/upper" "$1/work" "$1/root" "$1/standin" && chmod 755 "$1"/* && echo ready && exec cat >/dev/null
 """
@@ -39,6 +37,15 @@ _CAPABILITIES = (
     "sys_admin", "sys_resource", "mknod", "audit_write", "setfcap",
 )  # fmt: skip
 """What root may do in a sandbox. It cannot set the clock, load modules, reboot, or access hardware."""
+
+
+def build_uptime_options() -> list[str]:
+    """Returns the options of `unshare` for a time namespace whose boot was over ten minutes ago.
+
+    For that long, a script tolerates a missing time source. An offset needs CAP_SYS_TIME, which mutants lack.
+    """
+    offset = 601 - int(time.clock_gettime(time.CLOCK_BOOTTIME))
+    return ["--time", f"--boottime={offset}"] if offset > 0 else ["--time"]
 
 
 class Sandbox(Machine):
@@ -165,8 +172,7 @@ class Sandbox(Machine):
         """Starts the node: an empty /run, a fresh network, then the enabled units in their order."""
         assert self._disk is not None and self._node is None
         words = ["nsenter", "-t", str(self._disk.pid), "-m", "--", "unshare", "-m", "-p", "-n", "-u", "-i", "--fork"]
-        # A script tolerates a missing time source for ten minutes after the boot, which must not be the test machine's.
-        words += ["-T", f"--boottime={max(0, 601 - int(time.clock_gettime(time.CLOCK_BOOTTIME)))}"]
+        words += build_uptime_options()
         words += ["--kill-child", "--propagation", "private", "dash", "-c", _BOOT, "boot", self._box, self.hostname]
         self._node = Holder([*words, str(get_base_root())])
         self.pid = self._node.child()
