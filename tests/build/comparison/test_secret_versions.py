@@ -28,3 +28,10 @@ def test_only_a_raised_version_has_a_risk(tmp_path: Path, old: int | None, new: 
     before, after = (workstation.load_view_from_text(describe_version(version), tmp_path) for version in (old, new))
     [change] = compare_views(before, after).changes
     assert [(effect.step, effect.risk) for effect in change.effects] == [("versions", risk)]
+
+
+def test_an_unchanged_version_adds_no_risk_to_a_lowered_one(tmp_path: Path) -> None:
+    other = '"file/etc/key" = 2\n[[file]]\npath = "/etc/key"\nsecret = true\n'
+    before, after = (workstation.load_view_from_text(describe_version(version) + other, tmp_path) for version in (3, 2))
+    [change] = compare_views(before, after).changes
+    assert [effect.risk for effect in change.effects] == [Risk.HARMLESS]

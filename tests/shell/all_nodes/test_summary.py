@@ -134,6 +134,11 @@ def test_a_firewall_change_is_named_by_its_rules(tmp_path: Path, awk: str, lines
     assert summarize(plans, "short", awk) == ["access:", f"  pve1: firewall: {named}"]
 
 
+def test_any_other_change_of_access_is_named_without_its_diff(tmp_path: Path) -> None:
+    change = "change access object role/Backup\ntitle role/Backup: change\n-privs=VM.Backup\nmark changes-access"
+    assert summarize(write_plans(tmp_path, [change]), "short") == ["access:", "  pve1: role/Backup"]
+
+
 def test_a_change_with_the_name_of_its_step_is_named_once(tmp_path: Path) -> None:
     change = "change install command apt-get\ntitle packages: install tmux"
     plans = write_plans(tmp_path, [change], header="step install packages\n")

@@ -33,6 +33,7 @@ CASES = {
     "in a hook": ({MAIN: OTHER + "\tpost-up ip address add 10.0.0.25/24 dev $IFACE\n"}, "", KEPT),
     "perhaps in a script": ({MAIN: OTHER + "\tpost-up /root/addresses\n"}, "", UNKNOWN),
     "perhaps in a template": ({MAIN: format_bridge("address 10.0.0.${host}/24")}, "", UNKNOWN),
+    "perhaps by a mapping": ({MAIN: "mapping vmbr0\n\tscript /root/choose\n" + OTHER}, "", UNKNOWN),
     "sourced": ({MAIN: "source interfaces.d/*\n", "network/interfaces.d/a": OWN}, "", KEPT),
     "in a sourced folder": ({MAIN: "source-directory more\n", "network/more/a": OWN}, "", KEPT),
     "not sourced": ({MAIN: OTHER, "network/interfaces.d/a": OWN}, "", LOST),

@@ -53,6 +53,14 @@ def test_a_worker_that_was_turned_off_fails_with_an_empty_queue(tmp_path: Path, 
     assert list_faults(shell, state) == ["health.notify_worker"] * is_off
 
 
+@pytest.mark.parametrize(("call", "is_reported"), [("apply", True), ("check", False)])
+def test_apply_also_tests_the_worker_but_check_does_not(tmp_path: Path, call: str, is_reported: bool) -> None:
+    shell = ShellRunner(tmp_path)
+    os.utime(shell.write(QUEUED), (0, 0))
+    stubs = "is_notify_worker_down() { false; }; fail_or_warn() { echo reported; }"
+    assert ("reported" in shell.run(f"{stubs}; call={call}; expect_notification_delivery").output) == is_reported
+
+
 def test_a_version_without_the_queue_runs_no_query(tmp_path: Path) -> None:
     shell = ShellRunner(tmp_path)
     assert list_faults(shell) == [] and shell.list_calls("systemctl") == []

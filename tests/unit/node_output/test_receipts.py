@@ -72,6 +72,13 @@ def test_a_failure_does_not_hide_a_task_of_verify() -> None:
     assert first.facts["what"].endswith(command) and second.code == "next_unsound"
 
 
+def test_a_manual_action_does_not_hide_that_verify_was_aborted() -> None:
+    task = "point not ok - storage/nas # TODO run sh /root/pve1.sh secret storage/nas"
+    aborted = build_receipt("pve1", task, "step storage waits", status=1, bail="pvesm has failed")
+    summary = summarize_receipts([aborted, *ALL[1:]], BUILT, NOW)
+    assert [remark.code for remark in summary.next_actions] == ["next_typed", "next_unsound"]
+
+
 def test_manual_action_is_reported_with_the_command_to_type() -> None:
     """Running apply again does not help if a password is missing or the firewall needs confirmation."""
     secret = "run sh /root/pve1.sh secret storage/nas"

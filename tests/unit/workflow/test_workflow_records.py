@@ -225,6 +225,18 @@ def test_a_plan_names_the_applies_that_it_undoes(site: Site, monkeypatch: pytest
 
 
 @pytest.mark.not_quick
+@pytest.mark.parametrize("is_same_folder", [True, False])
+def test_a_plan_names_the_users_own_apply_only_if_it_came_from_another_folder(
+    site: Site, monkeypatch: pytest.MonkeyPatch, is_same_folder: bool
+) -> None:
+    make_clone_stale(site, monkeypatch, identify_folder(Path()) if is_same_folder else "elsewhere")
+    monkeypatch.setattr(attribution, "name_user", lambda folder: "carl")
+    plans = [make_plan("pve1", "change access object group/ops\n+comment=old")]
+    lines = site.deploy(OLD).get_attribution(NAMES).explain_plans(plans)
+    assert ("  group/ops (comment)" in lines) != is_same_folder
+
+
+@pytest.mark.not_quick
 def test_a_failed_apply_is_recorded_apart_from_the_history_until_one_succeeds(site: Site) -> None:
     old = make_record(OLD)
     site.set_cluster(old, OLD)
