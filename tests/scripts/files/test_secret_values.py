@@ -82,6 +82,13 @@ def test_a_value_is_only_in_its_files_and_the_store_until_they_are_deleted() -> 
         filled = box.read(PATH)
         assert filled == f"host = pve1:587\npassword = {FIRST}\n"
 
+        # A manual edit is no conflict if it has the content of the next template.
+        install(box, describe(465), APT_ENTRY)
+        box.put(PATH, filled.replace(":587", ":465"), 0o600)
+        run(2, "check", "--only", "files")
+        box.put(PATH, filled, 0o600)
+        install(box, describe(587), APT_ENTRY)
+
         set_value(1, "marked-bad")
         assert (box.read(STORED), box.read(PATH), search("marked-bad")) == (FIRST, filled, set())
         box.put(PATH, f"{filled}marked-edit\n", 0o644)
@@ -97,6 +104,8 @@ def test_a_value_is_only_in_its_files_and_the_store_until_they_are_deleted() -> 
         assert search("marked-") == search(SECOND) == {PATH, PRODUCT, AUTH, STORED} and box.exists("/run/loaded")
 
         # The value goes after its last file, and only by a plan.
+        install(box)
+        assert "value/relay" in run(2, "check").stdout
         install(box, describe(587))
         assert " removal " not in plan("apt-files")
         apply_exactly(box, "--only", "apt-files")
