@@ -22,7 +22,7 @@ def test_skipped_items_are_reported_with_the_reason() -> None:
         done = run_on_console(box, "apply")
         assert done.status == 0 and expected in done.stdout and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
         assert "sh /root/pve1.sh close" in run_on_console(box, "admit").stdout
-        done = run_on_console(box, "rollback")
+        done = run_on_console(box, "rollback --yes")
         assert len(re.findall(r"^  kept ", done.stdout, re.M)) > 1, done.stdout
 
 
