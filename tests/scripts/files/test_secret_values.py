@@ -66,7 +66,7 @@ def test_a_value_is_only_in_its_files_and_the_store_until_they_are_deleted() -> 
         assert list_faults(set_value(78, FIRST)) == ["files.template_unapplied"]
         assert "+password = {{ secret.relay }}" in plan()
         apply_exactly(box, "--only", "files")
-        assert "# request: value/relay" in run(0, "apply", "--only", "apt-files").stdout
+        assert run(0, "apply", "--only", "apt-files").stdout.count("# request: value/relay") == 1
         assert box.read(PATH) == f"login {OLD}\n" and not box.exists("/run/loaded") and not box.exists(AUTH)
 
         set_value(0, FIRST)
