@@ -50,18 +50,20 @@ def test_a_read_only_storage_passes_if_nothing_writes_to_it(make: Make) -> None:
         install_script(box, NFS + options)
         support.apply(box).expect(0)
         support.verify(box).expect(0)
-    # A described job needs its storage, whether that is described or not.
+    # A job with a guest needs its storage, whether that is described or not.
+    box.run("echo 'memory: 64' >/etc/pve/local/qemu-server/100.conf").check()
     keep_storage = '[exclusive]\nexcept = ["storage/nas"]\n'
     for tables in (f"{NFS}{options}{JOB}", JOB + keep_storage):
         install_script(box, tables)
         support.apply(box).expect(0)
         assert support.verify(box).expect(1).failures == [READ_ONLY]
     box.fail("storage-nas")
-    assert support.verify(box).expect(1).failures == ["storage nas is not active on this node"]
+    assert support.verify(box).expect(1).failure_ids == ["storage.inactive_target|id=nas"]
     box.run("pvesm set nas --disable 1").check()
-    assert "also: a backup job writes to storage nas, which is disabled" in support.verify(box).expect(0).stdout
-    box.run("echo 'memory: 64' >/etc/pve/local/qemu-server/100.conf").check()
     assert support.verify(box).expect(1).failure_ids == ["storage.disabled_target|id=nas"]
+    # Without a guest, the storage only has to exist.
+    box.run("rm /etc/pve/local/qemu-server/100.conf").check()
+    support.verify(box).expect(0)
     box.run("pvesm remove nas").check()
     assert support.verify(box).expect(1).failures == ["a backup job writes to storage nas, which does not exist"]
 

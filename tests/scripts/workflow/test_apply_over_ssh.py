@@ -29,21 +29,20 @@ def test_a_setup_that_is_interrupted_during_a_join_is_finished(tmp_path: Path) -
             terminal.answer("user/anna@pve: ", "Sekret123\n")
             terminal.answer("again: ", "Sekret123\n")
             assert terminal.finish() == 0
-        assert terminal.lines[-3] == "user/anna@pve was set on pve1." and "again: " in terminal.lines[-4]
+        assert "again: " in terminal.lines[terminal.lines.index("user/anna@pve was set on pve1.") - 1]
         assert "Sekret123" not in "".join(terminal.lines)
         nodes.assert_healthy()
 
 
-def test_a_failed_backup_job_fails_verify_but_not_apply(tmp_path: Path) -> None:
+def test_a_failed_backup_job_fails_both_apply_and_verify(tmp_path: Path) -> None:
     job = '[[backup]]\nid = "night"\nstorage = "local"\ntime = "03:30"\nkeep_last = 4\nguests = [100]\n'
     with Nodes(describe_plain_nodes("pve-9", 1, tables=job)) as nodes:
         box, workstation = nodes["pve1"], SSHWorkstation(nodes, tmp_path)
         nodes.apply("pve1").expect(0)
         box.run("/usr/lib/standin/run-job night && echo 'memory: 64' >/etc/pve/qemu-server/100.conf").check()
         applied = workstation.pvegen("apply", "--no-lint", "--yes")
-        assert applied.returncode == 0 and "backup job night" in " ".join(applied.stdout.split())
-        assert applied.stdout.endswith("jobs have failed, or described objects are disabled, on: pve1.\n")
-        assert "healthy" not in applied.stdout
+        assert applied.returncode == 4 and "backup job night" in " ".join(applied.stdout.split())
+        assert "no fault was found" not in applied.stdout
         verified = workstation.pvegen("verify", "--no-lint")
         assert verified.returncode == 4 and "job errors" in verified.stdout
         assert "pvegen apply" not in verified.stdout
