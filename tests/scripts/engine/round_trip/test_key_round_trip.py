@@ -44,8 +44,7 @@ def test_a_deleted_key_is_undone_unless_the_manual_says_that_it_stays(entry: Ent
         complete = entry.describe_after()
         reduced, undone = delete_keys(complete, [key for key in keys if not key.stays], is_valid_description)
         minimal, staying = delete_keys(reduced, [key for key in keys if key.stays], is_valid_description)
-    if not undone | staying:
-        pytest.skip("the entry needs all its keys")
+    assert undone | staying, "The entry needs all its keys. List them as its fixed_keys in adaptations.toml."
 
     with open_site(entry, tmp_path) as site:
         site.add_entry(reduced)

@@ -22,6 +22,7 @@ IN_CI = ("host/add-a-mail-relay", "host/company-ca")
 ENTRIES = [
     pytest.param(entry, id=entry.name, marks=pytest.mark.ci if entry.name in IN_CI else pytest.mark.weekly)
     for entry in list_entries()
+    if not entry.skip
 ]
 
 
@@ -29,8 +30,6 @@ ENTRIES = [
 @pytest.mark.needs("gpg", "ssh-keygen")
 @pytest.mark.parametrize("entry", ENTRIES)
 def test_deleting_an_entry_leaves_only_what_the_manual_lists(entry: Entry, tmp_path: Path) -> None:
-    if entry.skip:
-        pytest.skip(entry.skip)
     if entry.kernel and not has_feature(entry.kernel):
         pytest.skip(f"this kernel has no {entry.kernel}")
     with open_site(entry, tmp_path) as site:
