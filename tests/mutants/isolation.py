@@ -40,15 +40,8 @@ class Isolation:
         layers = [str(path) for target, source in sorted(self._folders.items()) for path in (source, target)]
         environment = {"PATH": f"{os.environ['PATH']}:/usr/sbin:/sbin", "HOME": "/root", "LC_ALL": "C.UTF-8"}
         with tempfile.TemporaryDirectory(prefix="mutant-") as box:
-            words = [
-                "setpriv",
-                "--pdeathsig",
-                "KILL",
-                "prlimit",
-                f"--data={_MEMORY_LIMIT}",
-                *_NAMESPACES,
-                *build_uptime_options(),
-            ]
+            words = ["setpriv", "--pdeathsig", "KILL", "prlimit", f"--data={_MEMORY_LIMIT}"]
+            words += [*_NAMESPACES, *build_uptime_options()]
             words += ["sh", str(Path(__file__).with_name("isolate.sh")), box, str(self._working_folder), *layers]
             try:
                 done = subprocess.run(

@@ -41,8 +41,9 @@ def test_a_failed_backup_job_fails_both_apply_and_verify(tmp_path: Path) -> None
         nodes.apply("pve1").expect(0)
         box.run("/usr/lib/standin/run-job night && echo 'memory: 64' >/etc/pve/qemu-server/100.conf").check()
         applied = workstation.pvegen("apply", "--no-lint", "--yes")
-        assert applied.returncode == 4 and "backup job night" in " ".join(applied.stdout.split())
-        assert "no fault was found" not in applied.stdout
+        output = " ".join(applied.stdout.split())
+        assert applied.returncode == 4 and "backup job night" in output and "no fault was found" not in output
+        assert "guests without a backup since then: 100. Fix that" in output
         verified = workstation.pvegen("verify", "--no-lint")
         assert verified.returncode == 4 and "job errors" in verified.stdout
         assert "pvegen apply" not in verified.stdout
